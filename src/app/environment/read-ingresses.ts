@@ -89,18 +89,46 @@ export async function readIngresses(
   }
 }
 
-/** The objects of some kinds. A kind that is not installed has none. Rejects if the user may not list one. */
+/**
+ * The objects of some kinds. A kind that is not installed has none. Rejects if the user may not list one of `kinds`.
+ *
+ * @param foreignResources `plural.group` of other products, in the version v1alpha1
+ */
 export async function readKinds(
   location: KubeConfigLocation,
   kinds: readonly Kind[],
-): Promise<ClusterSnapshot> {
+  foreignResources: readonly string[],
+): Promise<{
+  readonly cluster: ClusterSnapshot;
+  readonly foreign: readonly unknown[];
+  readonly forbidden: readonly string[];
+}> {
   const client = connect(location);
   try {
     const items = new Map<Kind, readonly unknown[]>();
     for (const kind of kinds) items.set(kind, await listKind(client, kind));
-    return clusterOf((kind) => decodeAll(kind, items.get(kind) ?? []).objects);
+    const lists = await Promise.all(foreignResources.map((resource) => listForeign(client, resource)));
+    return {
+      cluster: clusterOf((kind) => decodeAll(kind, items.get(kind) ?? []).objects),
+      foreign: lists.flatMap((listed) => listed ?? []),
+      forbidden: foreignResources.filter((_, index) => !lists[index]),
+    };
   } finally {
     await client.close();
+  }
+}
+
+/** Undefined if the resource is installed and forbidden. The API server refuses a list before it looks for the resource. */
+async function listForeign(client: KubeClient, resource: string): Promise<readonly unknown[] | undefined> {
+  const [plural = '', ...group] = resource.split('.');
+  const version = `/apis/${group.join('.')}/v1alpha1`;
+  try {
+    await client.get(version);
+    return await listPath(client, `${version}/${plural}`, []);
+  } catch (error) {
+    if (isStatus(error, 403)) return undefined;
+    if (isStatus(error, 404)) return [];
+    throw error;
   }
 }
 
@@ -127,7 +155,14 @@ async function listKind(
   kind: Kind,
   emptyOn: readonly number[] = [404],
 ): Promise<readonly unknown[]> {
-  const path = collectionPath(servedKind(kind));
+  return listPath(client, collectionPath(servedKind(kind)), emptyOn);
+}
+
+async function listPath(
+  client: KubeClient,
+  path: string,
+  emptyOn: readonly number[],
+): Promise<readonly unknown[]> {
   const { items } = await firstValueFrom(
     new KubeListWatch(client, { path }).list().pipe(
       // A cluster without this controller installed lacks its CRDs.

@@ -88,10 +88,10 @@ export function createProgram(exit: Exit): Command {
   addOffline(program, exit);
   addDiff(program, exit);
   addMigrate(program, exit);
-  addCompare(program, exit, async (flags, kinds) => {
+  addCompare(program, exit, async (flags, kinds, foreign) => {
     const { loadClientOf } = await import('../../app/environment/client-library.js');
     const { readKinds } = await loadClientOf(() => import('../../app/environment/read-ingresses.js'));
-    return readKinds(flags, kinds);
+    return readKinds(flags, kinds, foreign);
   })
     .addOption(config())
     .addOption(fromEnvironment('--kubeconfig <file>', 'kubeconfig file of the cluster to read'));

@@ -29,6 +29,8 @@ export class Address {
   readonly #served = new Map<number, URL>();
   /** For each host, the last request that no rate limit refused. */
   readonly #admitted = new Map<string, ProbeRequest>();
+  /** The IP addresses and ports that have responded. */
+  readonly #peers = new Set<string>();
   /** Hosts that outlasted the backoff, and whether this command caused that. Their other paths do not wait again. */
   readonly #exhausted = new Map<string, boolean>();
 
@@ -52,6 +54,11 @@ export class Address {
     return this.#ports.size === 0 || this.#ports.has(protocol);
   }
 
+  /** Whether both have reached the same port of one IP address, however they spell it. */
+  sharesPeerWith(other: Address): boolean {
+    return [...this.#peers].some((peer) => other.#peers.has(peer));
+  }
+
   /**
    * Waits out a rate limit if it can, and returns undefined for a refusal that this command has caused. Rejects if the address
    * is wrong or has stopped responding.
@@ -59,14 +66,16 @@ export class Address {
   async send(request: ProbeRequest): Promise<ProbeResponse | ProbeFailure | undefined> {
     const { hostname } = request.url;
     const pauses = this.#exhausted.has(hostname) ? [] : [...BACKOFF_MS];
+    let followsFailure = false;
     for (;;) {
       const result = await this.#sendChecked(request);
       if ('error' in result) return result;
       // nginx's rate limits respond with 503 by default.
       if (result.status !== 429 && (result.status !== 503 || !this.#admitted.has(hostname))) {
         if (result.status !== 503) this.#admitted.set(hostname, request);
-        return result;
+        return { ...result, followsFailure };
       }
+      followsFailure ||= mayBeFailure(result);
       const pause = pauseAfter(result, pauses.shift());
       if (pause > MAX_RETRY_AFTER_MS)
         return (await this.#hasUsedQuota(request, result.status)) ? undefined : result;
@@ -119,7 +128,10 @@ export class Address {
     await sleep(intervalMs, undefined, { signal });
     this.requests++;
     const result = await sendRequest({ host: this.#host, port }, request, signal, path);
-    if ('status' in result) this.#served.set(port, request.url);
+    if ('error' in result) return result;
+    this.#served.set(port, request.url);
+    // `localhost` may resolve to either loopback address.
+    this.#peers.add((result.peer ?? '').replace(/^::ffff:/, '').replace(/^::1 /, '127.0.0.1 '));
     return result;
   }
 
@@ -150,6 +162,11 @@ export class Address {
     const result = await this.#send({ method: 'OPTIONS', url }, '*');
     return 'status' in result || /ALERT|UNRECOGNIZED_NAME/.test(result.error);
   }
+}
+
+/** The gateway marks the 503 of its own limits. Any other can come from a broken pod or replica. */
+function mayBeFailure({ status, headers }: ProbeResponse): boolean {
+  return status === 503 && !String(headers['proxy-status']).includes('proxy_internal_response');
 }
 
 function pauseAfter({ headers }: ProbeResponse, backoffMs = Infinity): number {

@@ -1,6 +1,7 @@
 /**
  * Decides whether two addresses differ for a request. A field differs if the old address always gave one value and the
- * new address never did. Clocks, tokens and canaries vary at the old address too, so they cause no report.
+ * new address never did. Clocks, tokens and canaries vary at the old address too, so they cause no report. Neither do
+ * failures, unless only the new address has them.
  */
 import { type Observation, resourceOf } from './observation.js';
 import type { ProbeRequest } from './requests.js';
@@ -20,43 +21,144 @@ export interface Comparison {
   readonly difference: Difference | undefined;
   /** Both addresses served a page. Two refusals prove nothing about what is behind them. */
   readonly isServed: boolean;
-  /** A rate limit that this command used up ended the comparison. */
-  readonly isRateLimited: boolean;
+  /** The response depends on the route, unlike a 404, a server error or the redirect to HTTPS. */
+  readonly isInformative: boolean;
+  /** Why the request is neither the same nor different. */
+  readonly doubt: 'rate-limit' | 'failures' | undefined;
   readonly oldStatus: string | undefined;
 }
 
+type Side = 'old' | 'new';
 type Samples = readonly Observation[];
+/** Resolves with undefined once the repetitions have used up a rate limit. */
+type Sampler = (side: Side) => Promise<Observation | undefined>;
 
 /**
  * The old address is first and last, in case the backend changes meanwhile. The turns do not strictly alternate, because
  * a round-robin over two pods would then give each address its own pod.
  */
-const TURNS = ['old', 'new', 'old', 'old', 'new', 'new', 'old', 'new', 'old', 'new', 'old'] as const;
+const TURNS = ['old', 'new', 'new', 'old', 'old', 'new', 'old', 'new', 'old', 'new', 'old'] as const;
 
-/** Repeats a request while it differs. `sample` returns undefined once the repetitions have used up a rate limit. */
-export async function compareRequest(
-  request: ProbeRequest,
-  sample: (side: 'old' | 'new') => Promise<Observation | undefined>,
-): Promise<Comparison> {
-  const olds: Observation[] = [];
-  const news: Observation[] = [];
-  let difference: Difference | undefined;
-  let isRateLimited = false;
-  for (const side of TURNS) {
-    const observation = await sample(side);
-    if (observation) (side === 'old' ? olds : news).push(observation);
-    isRateLimited = !observation;
-    // Fewer samples cannot rule out a dynamic page, but opened access is too important to drop.
-    difference = openedAccess(olds, news) ?? (isRateLimited ? undefined : changedFields(olds, news));
-    if (isRateLimited || (news.length > 0 && !difference)) break;
+/**
+ * Failures that come and go are reported if the new address has 8 in 32 requests, and the old one none in the 24 before and
+ * the 24 after those. A backend that fails at the same rate behind both does that for fewer than one URL in 10,000.
+ */
+const INTERMITTENT = { failures: 8, news: 32, olds: 24 } as const;
+
+/** The responses of both addresses to one request. */
+class Trial {
+  readonly olds: Observation[] = [];
+  readonly news: Observation[] = [];
+  isRateLimited = false;
+  readonly #sample: Sampler;
+
+  constructor(sample: Sampler) {
+    this.#sample = sample;
   }
-  const isServed = request.method === 'GET' && [olds, news].every((all) => all.some(isSuccess));
-  return { request, difference, isServed, isRateLimited, oldStatus: olds[0]?.status };
+
+  get isServed(): boolean {
+    return this.olds.some(isSuccess) && this.news.some(isSuccess);
+  }
+
+  /** The failures of the new address, unless the old one has failed too. */
+  get newFailures(): Samples {
+    const isFailure = (one: Observation): boolean =>
+      isBroken(one) || one.followsFailure === true || (this.olds.some(works) && !works(one));
+    return this.olds.some(isFailure) ? [] : this.news.filter(isFailure);
+  }
+
+  async take(side: Side): Promise<void> {
+    const observation = await this.#sample(side);
+    if (observation) (side === 'old' ? this.olds : this.news).push(observation);
+    else this.isRateLimited = true;
+  }
+
+  /** One good response does not rule out that every second request fails. If a rate limit refuses this one, nothing is lost. */
+  async confirm(): Promise<void> {
+    const second = this.news.length === 1 && this.isServed ? await this.#sample('new') : undefined;
+    if (second) this.news.push(second);
+  }
+
+  async takeWhile(side: Side, total: number, isNeeded: (failures: number) => boolean): Promise<void> {
+    const samples = side === 'old' ? this.olds : this.news;
+    while (samples.length < total && !this.isRateLimited && isNeeded(this.newFailures.length))
+      await this.take(side);
+  }
 }
 
-const isSuccess = ({ status }: Observation): boolean => status.startsWith('2');
+/** Repeats a request while it differs, or fails only at the new address. */
+export async function compareRequest(request: ProbeRequest, sample: Sampler): Promise<Comparison> {
+  const trial = new Trial(sample);
+  const constant = await constantDifference(request, trial);
+  const isCompared = isComparable(request, trial);
+  const isUndecided = isCompared && !constant && !trial.isRateLimited;
+  const difference = isUndecided ? await intermittentFailure(trial) : constant;
+  return {
+    request,
+    difference,
+    isServed: isCompared && request.method === 'GET' && trial.isServed,
+    isInformative: isCompared && trial.olds.some(dependsOnRoute),
+    doubt: doubtOf(trial, isUndecided),
+    oldStatus: trial.olds[0]?.status,
+  };
+}
+
+async function constantDifference(request: ProbeRequest, trial: Trial): Promise<Difference | undefined> {
+  const { olds, news } = trial;
+  let difference: Difference | undefined;
+  for (const side of TURNS) {
+    await trial.take(side);
+    // Fewer samples cannot rule out a dynamic page, but opened access is too important to drop.
+    difference = isComparable(request, trial)
+      ? (openedAccess(olds, news) ?? (trial.isRateLimited ? undefined : changedFields(olds, news)))
+      : undefined;
+    if (trial.isRateLimited || (news.length > 0 && !difference)) break;
+  }
+  return difference;
+}
+
+/**
+ * A handshake that neither address accepts is an ordinary GET, and so is a cross-origin request that is redirected to
+ * HTTPS. The plain GET of the URL covers both, and proxies differ harmlessly in how they refuse them.
+ */
+function isComparable({ isHandshake, origin }: ProbeRequest, { olds, news }: Trial): boolean {
+  const all = [...olds, ...news];
+  if (isHandshake) return all.some(isUpgrade);
+  return origin === undefined || !all.some(({ isHttpsRedirect }) => isHttpsRedirect === true);
+}
+
+/** One bad pod, canary or replica fails only some requests. */
+async function intermittentFailure(trial: Trial): Promise<Difference | undefined> {
+  const { failures, news, olds } = INTERMITTENT;
+  await trial.confirm();
+  await trial.takeWhile('old', olds, (count) => count > 0);
+  await trial.takeWhile('new', news, (count) => count > 0 && count < failures);
+  await trial.takeWhile('old', 2 * olds, (count) => count > 1);
+  const [before] = trial.olds;
+  const [failure] = trial.newFailures;
+  if (!before || !failure || trial.isRateLimited || trial.newFailures.length < failures) return undefined;
+  const status = failure.followsFailure === true ? '5xx' : failure.status;
+  return {
+    level: 'fails',
+    fields: ['status'],
+    before,
+    after: { ...failure, fields: { status: `sometimes ${status}` } },
+  };
+}
+
+/** A single failure may be chance. */
+function doubtOf({ isRateLimited, newFailures }: Trial, wasExamined: boolean): Comparison['doubt'] {
+  if (isRateLimited) return 'rate-limit';
+  return wasExamined && newFailures.length > 1 ? 'failures' : undefined;
+}
+
+const isUpgrade = ({ status }: Observation): boolean => status === '101';
+const isSuccess = (one: Observation): boolean => one.status.startsWith('2') || isUpgrade(one);
 const isMissing = ({ status }: Observation): boolean => status === '404' || status === '405';
-const works = ({ status }: Observation): boolean => /^[23]/.test(status);
+const isBroken = ({ status }: Observation): boolean => status === '5xx' || status === 'no response';
+const dependsOnRoute = (one: Observation): boolean =>
+  !isBroken(one) && one.status !== '404' && one.isHttpsRedirect !== true;
+const works = (one: Observation): boolean => isSuccess(one) || one.status.startsWith('3');
 
 /** A 5xx says nothing about access: it can be an outage, or nginx's rate limit. */
 function openedAccess(olds: Samples, news: Samples): Difference | undefined {
@@ -66,11 +168,12 @@ function openedAccess(olds: Samples, news: Samples): Difference | undefined {
   const isDenied = refusals.every(
     (one) => /^40[13]$/.test(one.status) || (one.status.startsWith('3') && one.isLocalRedirect !== true),
   );
-  // Most applications have no page at a derived path, so their own 404 or redirect shows opened access too.
+  // Most applications have no page at a derived path, so their own 404, redirect or login shows opened access too.
   const after = news.find(
     (one) =>
       isSuccess(one) ||
       (isDenied && one.isLocalRedirect === true) ||
+      (one.status === '401' && !one.isFromProxy && refusals.every(({ status }) => status === '403')) ||
       (isMissing(one) && !one.isFromProxy && !refusals.some(isMissing)),
   );
   return after && { level: 'opened', fields: ['status'], before, after };
@@ -82,37 +185,42 @@ function changedFields(olds: Samples, news: Samples): Difference | undefined {
   if (!before || !after) return undefined;
   const all = [...olds, ...news];
   // Another status changes every field but the certificate.
-  const names = all.every(({ status }) => status === before.status)
+  const names = all.every(({ fields }) => fields['status'] === before.fields['status'])
     ? Object.keys({ ...before.fields, ...after.fields })
     : ['status', ...(all.some(({ status }) => status === 'no response') ? [] : ['certificate'])];
   const fields = names.filter((name) => {
     const oldValues = new Set(olds.map((one) => one.fields[name]));
     const newValues = news.map((one) => one.fields[name]);
     // A value that varies, such as a policy with a nonce, can still be lost.
-    const isComparable = oldValues.size === 1 || newValues.every((value) => value === undefined);
-    return isComparable && !newValues.some((value) => oldValues.has(value));
+    const isDecisive = oldValues.size === 1 || newValues.every((value) => value === undefined);
+    return isDecisive && !newValues.some((value) => oldValues.has(value));
   });
   if (fields.length === 0) return undefined;
-  const fails =
-    (fields.includes('status') && works(before) && !works(after)) ||
-    (fields.includes('certificate') &&
-      (before.fields['certificate'] === 'valid' || after.fields['certificate'] === 'not for this name'));
-  return { level: fails ? 'fails' : 'differs', fields, before, after };
+  return { level: breaksClients(fields, before, after) ? 'fails' : 'differs', fields, before, after };
 }
 
-/** A redirect to an HTTPS page that does not exist is as good as a 404. */
-export function withoutRedirectsToMissingPages(comparisons: readonly Comparison[]): readonly Comparison[] {
-  const missing = new Set(
+function breaksClients(fields: readonly string[], before: Observation, after: Observation): boolean {
+  return (
+    (fields.includes('status') && (isUpgrade(before) || (works(before) && !works(after)))) ||
+    (fields.includes('certificate') &&
+      (before.fields['certificate'] === 'valid' || after.fields['certificate'] === 'not for this name'))
+  );
+}
+
+/** A redirect to an HTTPS page that does not exist, or is forbidden, is as good as that 404 or 403. */
+export function withoutRedirectsToRefusals(comparisons: readonly Comparison[]): readonly Comparison[] {
+  const refusals = new Set(
     comparisons
-      .filter(({ request, oldStatus }) => request.url.protocol === 'https:' && oldStatus === '404')
-      .map(({ request }) => resourceOf(request.url)),
+      .filter(({ request }) => request.url.protocol === 'https:' && !request.isHandshake)
+      .filter(({ oldStatus }) => oldStatus === '403' || oldStatus === '404')
+      .map(({ request, oldStatus = '' }) => `${oldStatus} ${resourceOf(request.url)}`),
   );
   return comparisons.map((one) => {
-    const statuses = [one.difference?.before, one.difference?.after].map((side) =>
-      side?.isHttpsRedirect ? 'redirect' : side?.status,
-    );
+    const { url } = one.request;
+    const sides = one.difference ? [one.difference.before, one.difference.after] : [];
     const isHarmless =
-      statuses.includes('redirect') && statuses.includes('404') && missing.has(resourceOf(one.request.url));
+      sides.some(({ isHttpsRedirect }) => isHttpsRedirect === true) &&
+      sides.some(({ status }) => refusals.has(`${status} ${resourceOf(url)}`));
     return isHarmless ? { ...one, difference: undefined } : one;
   });
 }

@@ -2,6 +2,7 @@
 import { hash } from 'node:crypto';
 import { unescape } from 'node:querystring';
 
+import type { ProbeRequest } from './requests.js';
 import type { ProbeFailure, ProbeResponse } from './send-request.js';
 
 export interface Observation {
@@ -13,8 +14,10 @@ export interface Observation {
   readonly isFromProxy: boolean;
   /** A redirect to the same URL over HTTPS. */
   readonly isHttpsRedirect?: boolean;
-  /** A redirect to another path of the same host. */
+  /** A redirect to another path of the same host, other than the sign-in page of the proxy. */
   readonly isLocalRedirect?: boolean;
+  /** An earlier attempt got a 503. */
+  readonly followsFailure?: boolean;
 }
 
 const CORS_HEADERS = ['origin', 'credentials', 'methods', 'headers'].map(
@@ -33,34 +36,70 @@ const SECURITY_HEADERS = [
 /** Each proxy has short error pages of its own. A longer one is a custom page. */
 const MAX_DEFAULT_PAGE_BYTES = 1000;
 
-export function observe(url: URL, response: ProbeResponse | ProbeFailure): Observation {
+/** Proxies differ in whether they compress smaller bodies. */
+const MIN_COMPRESSED_BYTES = 256;
+
+export function observe(request: ProbeRequest, response: ProbeResponse | ProbeFailure): Observation {
   if ('error' in response)
     return {
       status: 'no response',
       fields: { status: 'no response' },
       isFromProxy: true,
     };
-  const { headers, certificate } = response;
+  const { headers, certificate, followsFailure = false } = response;
   const status = response.status >= 500 ? '5xx' : String(response.status);
-  const target = headers.location === undefined ? null : URL.parse(headers.location, url.href);
-  const isHttpsRedirect =
-    url.protocol === 'http:' && target?.protocol === 'https:' && resourceOf(target) === resourceOf(url);
+  const { fields: location, ...redirect } = redirectOf(request.url, headers.location);
+  const fields = {
+    status,
+    certificate,
+    ...location,
+    ...headerFields(request.url, response),
+    ...bodyFields(request, response),
+  };
   return {
     status,
-    fields: {
-      status,
-      certificate,
-      // The query is a field of its own, so that a random `state` does not hide a changed target.
-      ...(target && {
-        location: target.origin + unescape((isHttpsRedirect ? url : target).pathname),
-        'location query': unescape(target.search),
-      }),
-      ...headerFields(url, response),
-      ...bodyFields(response),
-    },
+    fields: comparedFields(request, fields),
     isFromProxy: String(headers['proxy-status']).includes('error='),
+    ...redirect,
+    followsFailure,
+  };
+}
+
+function redirectOf(
+  url: URL,
+  location: string | undefined,
+): Pick<Observation, 'fields' | 'isHttpsRedirect' | 'isLocalRedirect'> {
+  const target = location === undefined ? null : URL.parse(location, url.href);
+  if (!target) return { fields: {} };
+  const isHttpsRedirect =
+    url.protocol === 'http:' && target.protocol === 'https:' && resourceOf(target) === resourceOf(url);
+  return {
+    // The query is a field of its own, so that a random `state` does not hide a changed target.
+    fields: {
+      location: target.origin + unescape((isHttpsRedirect ? url : target).pathname),
+      'location query': unescape(target.search),
+    },
     isHttpsRedirect,
-    isLocalRedirect: !isHttpsRedirect && target?.hostname === url.hostname,
+    // `rd` marks the redirect of `auth-signin`, which is a refusal on any host.
+    isLocalRedirect: !isHttpsRedirect && target.hostname === url.hostname && !target.searchParams.has('rd'),
+  };
+}
+
+/** The plain GET of a URL compares what its handshake and its cross-origin requests leave out. */
+function comparedFields(request: ProbeRequest, fields: Observation['fields']): Observation['fields'] {
+  if (request.isHandshake) return { status: fields['status'] };
+  return request.origin === undefined ? fields : corsFields(request, fields);
+}
+
+/** What a browser reads before it lets a script of another origin proceed (Fetch, "CORS check"). */
+function corsFields({ method }: ProbeRequest, fields: Observation['fields']): Observation['fields'] {
+  const { status = '' } = fields;
+  const isSuccess = status.startsWith('2');
+  const isAllowed = isSuccess && fields['access-control-allow-origin'] !== undefined;
+  const names = CORS_HEADERS.slice(0, method === 'OPTIONS' ? undefined : 2);
+  return {
+    status: isSuccess ? '2xx' : status,
+    ...(isAllowed && Object.fromEntries(names.map((name) => [name, fields[name]]))),
   };
 }
 
@@ -107,7 +146,10 @@ function withoutValue(setCookie: string): string {
   return [pair.slice(0, Math.max(0, pair.indexOf('='))), ...new Set(attributes.sort())].join('; ');
 }
 
-function bodyFields({ status, headers, body }: ProbeResponse): Observation['fields'] {
+function bodyFields(
+  { method }: ProbeRequest,
+  { status, headers, body }: ProbeResponse,
+): Observation['fields'] {
   // Go adds `nosniff` to the default error pages of Traefik.
   if (status >= 400)
     return (body?.length ?? 0) > MAX_DEFAULT_PAGE_BYTES
@@ -115,10 +157,24 @@ function bodyFields({ status, headers, body }: ProbeResponse): Observation['fiel
       : { 'x-content-type-options': undefined };
   if (status >= 300 || status === 204) return {};
   return {
+    ...(method === 'GET' && deliveryFields(headers, body)),
     'content-type': headers['content-type']?.split(';', 1).join().trim().toLowerCase(),
     ...(body !== undefined && {
       title: /<title[^<>]{0,200}>([^<]{0,200})/i.exec(body)?.[1],
       body: hash('sha256', body),
     }),
+  };
+}
+
+function deliveryFields(headers: ProbeResponse['headers'], body = ''): Observation['fields'] {
+  // Every browser accepts several codings, so only whether there is one counts.
+  const isCompressed = (headers['content-encoding'] ?? 'identity') !== 'identity';
+  return {
+    'cache-control': headers['cache-control']
+      ?.toLowerCase()
+      .split(/[\s,]+/)
+      .sort()
+      .join(', '),
+    ...(body.length >= MIN_COMPRESSED_BYTES && { compression: isCompressed ? 'on' : 'off' }),
   };
 }

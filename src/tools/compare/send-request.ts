@@ -1,17 +1,24 @@
 /** Sends one anonymous request on a connection of its own. Redirects are not followed. */
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { type IncomingHttpHeaders, type IncomingMessage, request as httpRequest } from 'node:http';
 import { connect, isIP, type Socket } from 'node:net';
+import { pipeline, type Readable, type Transform } from 'node:stream';
 import { checkServerIdentity, connect as connectTls, type TLSSocket } from 'node:tls';
+import { createBrotliDecompress, createGunzip, createZstdDecompress } from 'node:zlib';
 
 import type { ProbeRequest } from './requests.js';
 
 export interface ProbeResponse {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
-  /** In Latin-1. Undefined for a stream, whose length depends on when reading stops. */
+  /** Decompressed, in Latin-1. Undefined for a stream, whose length depends on when reading stops. */
   readonly body: string | undefined;
   readonly certificate?: string | undefined;
+  /** The IP address and port that responded. */
+  readonly peer?: string;
+  /** Set if an earlier attempt got a 503, which may have been a failure instead of a rate limit. */
+  readonly followsFailure?: boolean;
 }
 
 export interface ProbeFailure {
@@ -23,16 +30,25 @@ export interface ProbeFailure {
 const TIMEOUT_MS = 5000;
 const MAX_BODY_BYTES = 64 * 1024;
 const MAX_HEADER_BYTES = 128 * 1024;
-const HEADERS = { Accept: 'text/html,*/*', 'User-Agent': 'trickster-gateway-compare' };
-const PREFLIGHT = { Origin: 'https://other.invalid', 'Access-Control-Request-Method': 'PUT' };
+const DECODERS = new Map<string, () => Transform>([
+  ['gzip', createGunzip],
+  ['br', createBrotliDecompress],
+  ['zstd', createZstdDecompress],
+]);
+const HEADERS = {
+  Accept: 'text/html,*/*',
+  'Accept-Encoding': [...DECODERS.keys()].join(', '),
+  'User-Agent': 'trickster-gateway-compare',
+};
 
 /** Connects to `peer`. The URL's host is used only for SNI and `Host`. Rejects only if `interruption` is aborted. */
 export async function sendRequest(
   peer: { readonly host: string; readonly port: number },
-  { method, url }: ProbeRequest,
+  request: ProbeRequest,
   interruption: AbortSignal,
-  path = url.pathname + url.search,
+  path = request.url.pathname + request.url.search,
 ): Promise<ProbeResponse | ProbeFailure> {
+  const { url } = request;
   const timeout = AbortSignal.timeout(TIMEOUT_MS);
   const signal = AbortSignal.any([interruption, timeout]);
   let socket: Socket = connect({ ...peer, noDelay: true }).on('error', () => undefined);
@@ -41,6 +57,7 @@ export async function sendRequest(
   try {
     await once(socket, 'connect', { signal });
     isConnected = true;
+    const reached = `${socket.remoteAddress ?? ''} ${socket.remotePort ?? ''}`;
     if (url.protocol === 'https:') {
       const name = url.hostname.replace(/^\[(.*)\]$/, '$1');
       const secure = connectTls({
@@ -54,21 +71,7 @@ export async function sendRequest(
       await once(secure, 'secureConnect', { signal });
       certificate = validityOf(secure, name);
     }
-    const headers = { Host: url.host, ...HEADERS, ...(method === 'OPTIONS' && PREFLIGHT) };
-    const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      httpRequest({
-        createConnection: () => socket,
-        method,
-        path,
-        headers,
-        signal,
-        maxHeaderSize: MAX_HEADER_BYTES,
-      })
-        .on('response', resolve)
-        .on('upgrade', resolve)
-        .on('error', reject)
-        .end();
-    });
+    const response = await exchange(socket, request, path, signal);
     const body = await readBody(response);
     interruption.throwIfAborted();
     return {
@@ -76,6 +79,7 @@ export async function sendRequest(
       headers: response.headers,
       body: timeout.aborted ? undefined : body,
       certificate,
+      peer: reached,
     };
   } catch (error) {
     interruption.throwIfAborted();
@@ -86,6 +90,42 @@ export async function sendRequest(
   } finally {
     socket.destroy();
   }
+}
+
+function exchange(
+  socket: Socket,
+  request: ProbeRequest,
+  path: string,
+  signal: AbortSignal,
+): Promise<IncomingMessage> {
+  return new Promise((resolve, reject) => {
+    httpRequest({
+      createConnection: () => socket,
+      method: request.method,
+      path,
+      headers: { Host: request.url.host, ...HEADERS, ...ownHeaders(request) },
+      signal,
+      maxHeaderSize: MAX_HEADER_BYTES,
+    })
+      .on('response', resolve)
+      .on('upgrade', resolve)
+      .on('error', reject)
+      .end();
+  });
+}
+
+function ownHeaders({ method, url, origin, isHandshake }: ProbeRequest): Readonly<Record<string, string>> {
+  if (method === 'OPTIONS')
+    return { Origin: origin ?? 'https://other.invalid', 'Access-Control-Request-Method': 'PUT' };
+  if (!isHandshake) return origin === undefined ? {} : { Origin: origin };
+  // RFC 6455 section 4.1.
+  return {
+    Origin: origin ?? url.origin,
+    Connection: 'Upgrade',
+    Upgrade: 'websocket',
+    'Sec-WebSocket-Version': '13',
+    'Sec-WebSocket-Key': randomBytes(16).toString('base64'),
+  };
 }
 
 function codeOf(error: unknown): string {
@@ -99,12 +139,18 @@ function validityOf(socket: TLSSocket, name: string): string {
   return socket.authorized ? 'valid' : `untrusted ${certificate.fingerprint256.slice(0, 11)}`;
 }
 
+function decoded(response: IncomingMessage): Readable {
+  const decoder = DECODERS.get(response.headers['content-encoding']?.toLowerCase() ?? '');
+  // The reader of the decoder gets any error of the pipeline.
+  return decoder ? pipeline(response, decoder(), () => undefined) : response;
+}
+
 async function readBody(response: IncomingMessage): Promise<string | undefined> {
   if (response.statusCode === 101 || response.headers['content-type']?.startsWith('text/event-stream'))
     return undefined;
   let body = '';
   try {
-    for await (const chunk of response.setEncoding('latin1')) {
+    for await (const chunk of decoded(response).setEncoding('latin1')) {
       body += String(chunk);
       if (body.length >= MAX_BODY_BYTES) break;
     }

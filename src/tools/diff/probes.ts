@@ -99,11 +99,13 @@ export interface Conditions {
   readonly query: Readonly<Record<string, string>>;
 }
 
-export function pathProbes(matches: readonly HttpMatch[]): readonly PathProbe[] {
+type Sampler = typeof samplesOf;
+
+export function pathProbes(matches: readonly HttpMatch[], sample: Sampler = samplesOf): readonly PathProbe[] {
   const other = unusedWord(matches.map(({ path }) => path.value));
   const root: PathMatch = { type: 'prefix', value: '' };
-  const probes = [root, ...matches.map(({ path }) => path)].flatMap((path) => probesOf(path, other));
-  probes.push(...overlapProbes(matches));
+  const probes = [root, ...matches.map(({ path }) => path)].flatMap((path) => probesOf(path, other, sample));
+  probes.push(...overlapProbes(matches, sample));
   const byPath = new Map<string, PathProbe>();
   for (const probe of probes) if (!byPath.has(probe.path)) byPath.set(probe.path, probe);
   return [...byPath.values()];
@@ -113,15 +115,15 @@ export function pathProbes(matches: readonly HttpMatch[]): readonly PathProbe[] 
 const MAX_OVERLAPS = 5000;
 
 /** A pattern takes precedence over a prefix, so it can take requests away from the prefix's access controls. */
-function overlapProbes(matches: readonly HttpMatch[]): readonly PathProbe[] {
+function overlapProbes(matches: readonly HttpMatch[], sample: Sampler): readonly PathProbe[] {
   const valuesOf = (wanted: PathMatch['type']): readonly string[] => [
     ...new Set(matches.filter(({ path }) => path.type === wanted).map(({ path }) => path.value)),
   ];
   const [patterns, prefixes] = [valuesOf('regex'), valuesOf('prefix')];
   return patterns.slice(0, MAX_OVERLAPS / Math.max(1, prefixes.length)).flatMap((pattern) =>
     prefixes.flatMap((prefix) =>
-      samplesOf(pattern)
-        .map((sample) => prefix + sample)
+      sample(pattern)
+        .map((text) => prefix + text)
         .filter((path) => path.startsWith('/') && patternOf(pattern).test(path))
         .slice(0, 1)
         .map((path) => ({ path, label: `~${pattern}`, isOpenEnded: false })),
@@ -129,9 +131,13 @@ function overlapProbes(matches: readonly HttpMatch[]): readonly PathProbe[] {
   );
 }
 
-function probesOf({ type, value, isText = false }: PathMatch, other: string): readonly PathProbe[] {
+function probesOf(
+  { type, value, isText = false }: PathMatch,
+  other: string,
+  sample: Sampler,
+): readonly PathProbe[] {
   if (type === 'regex') {
-    return samplesOf(value)
+    return sample(value)
       .filter((path) => path.startsWith('/'))
       .map((path) => ({ path, label: `~${value}`, isOpenEnded: false }));
   }

@@ -2,6 +2,7 @@ import { execFile } from 'node:child_process';
 import { chmodSync } from 'node:fs';
 import { createServer, type RequestListener, type Server } from 'node:http';
 import { promisify } from 'node:util';
+import { gzipSync } from 'node:zlib';
 
 import { expect } from 'chai';
 
@@ -23,6 +24,10 @@ const INGRESS = k8s.dated(
   },
   { annotations: { 'nginx.ingress.kubernetes.io/server-alias': 'alias.test' } },
 );
+
+const INGRESS_ROUTE = k8s.manifest('IngressRoute traefik.io/v1alpha1', 'shop/blog', {
+  routes: [{ match: 'Host(`blog.test`) && PathPrefix(`/feed`)' }],
+});
 
 describe('trickster-gateway compare', () => {
   const directory = new TemporaryDirectory();
@@ -81,11 +86,20 @@ describe('trickster-gateway compare', () => {
     const command = ['compare', 'localhost', '::1', '--list'];
     const api = await FakeApiServer.start();
     api.plan(({ path }) => path.endsWith('/ingresses'), { body: list }, 1);
+    const routes = JSON.stringify({ metadata: { resourceVersion: '1' }, items: [INGRESS_ROUTE] });
+    api.served.set('traefik.io/v1alpha1', ['ingressroutes', 'middlewares']);
+    api.plan(({ path }) => path.endsWith('/ingressroutes'), { body: routes }, 1);
+    api.plan(({ path }) => path.endsWith('/middlewares'), { status: 403 }, 1);
     const kubeconfig = directory.write('kubeconfig', configFor(api.url).exportConfig());
     const direct = await runCommand([...command, '--kubeconfig', kubeconfig]).finally(() => api.stop());
     expect(direct.stdout, direct.stderr).to.include('GET https://shop.test/admin\n');
+    expect(direct.stdout).to.include('GET https://blog.test/feed\n');
+    expect(direct.stderr).to.match(/^warning: you may not list middlewares.traefik.io [^\n]*\n$/);
     chmodSync(
-      directory.write('kubectl', `#!/bin/sh\ncase "$*" in *ingresses*) echo '${list}' ;; *) echo {} ;; esac`),
+      directory.write(
+        'kubectl',
+        `#!/bin/sh\ncase "$*" in *ingresses*) echo '${list}' ;; *ingressroutes.traefik.io*) echo '${routes}' ;; *) echo {} ;; esac`,
+      ),
       0o755,
     );
     const plugin = MAIN.map((word) => word.replace('main.', 'kubectl-trickster.'));
@@ -93,6 +107,33 @@ describe('trickster-gateway compare', () => {
       env: { ...process.env, PATH: directory.path },
     });
     expect(stdout).to.equal(direct.stdout);
+  });
+
+  it('compares handshakes, decompressed bodies and named origins, and warns if both addresses are one', async () => {
+    const body = 'page'.repeat(100);
+    const before = await serve(({ headers }, response) => {
+      if (headers.origin === 'https://app.test')
+        response.setHeader('access-control-allow-origin', headers.origin);
+      if (headers.upgrade === 'websocket')
+        response.writeHead(101, { connection: 'upgrade', upgrade: 'websocket' }).end();
+      else response.setHeader('content-encoding', 'gzip').end(gzipSync(body));
+    });
+    const after = await serve((_request, response) => response.end(body));
+    const urls = directory.write(
+      'more',
+      'ws://a.test/\nhttp://a.test/\nhttp://a.test/ from https://app.test',
+    );
+    const run = (other: string) => runCommand(['compare', before, other, '--rate=1000', '--urls', urls]);
+    const [different, same] = await Promise.all([run(after), run(before.replace('127.0.0.1', 'localhost'))]);
+    expect(different.stdout.split('\n').slice(0, 3)).to.deep.equal([
+      'FAILS    GET ws://a.test/  101 -> 200',
+      'DIFFERS  GET http://a.test/  compression: on -> off',
+      'DIFFERS  GET http://a.test/ from https://app.test  access-control-allow-origin: https://app.test -> none',
+    ]);
+    expect([different.stderr, same.stderr]).to.deep.equal([
+      '',
+      'warning: the old and the new address are the same\n',
+    ]);
   });
 
   it('refuses a list with another method, and an invalid address', async () => {
@@ -147,7 +188,7 @@ describe('trickster-gateway compare', () => {
     });
     const { stdout } = await runCommand(words(await serve(page), limited, 'a', 'a', 'closed'));
     expect(stdout).to.equal(
-      'FAILS    GET http://closed.test/  200 -> 429\n2 hosts: 1 differs, 1 the same, 0 unseen; 17 requests\n',
+      'FAILS    GET http://closed.test/  200 -> 429\n2 hosts: 1 differs, 1 the same, 0 unseen; 72 requests\n',
     );
   });
 

@@ -16,10 +16,14 @@ import { loadOptions } from '../../../options/load-options.js';
 import { messageOf, OperatorError } from '../../../shared/util/errors.js';
 import { Address } from '../../compare/address.js';
 import { compareRequest, type Comparison } from '../../compare/compare-request.js';
+import { type DerivedRequests, deriveRequests } from '../../compare/derive-requests.js';
+import { type ForeignObject, namedSites } from '../../compare/named-sites.js';
 import { observe } from '../../compare/observation.js';
-import { deriveRequests, formatRequests, parseRequests, type ProbeRequest } from '../../compare/requests.js';
+import { formatRequest, parseRequests } from '../../compare/requests.js';
 import { EXIT } from '../exit-codes.js';
 import { count } from '../left-alone.js';
+import { sourcesOf } from '../migrate-gateways-command.js';
+import { printable } from '../terminal-text.js';
 import { formatReport, reportOf } from './report.js';
 
 export interface CompareFlags {
@@ -28,6 +32,14 @@ export interface CompareFlags {
   readonly urls?: string;
   readonly rate: number;
   readonly output: 'text' | 'json';
+}
+
+export interface ClusterObjects {
+  readonly cluster: ClusterSnapshot;
+  /** The objects of Traefik and Envoy Gateway, as the API server lists them. */
+  readonly foreign: readonly unknown[];
+  /** Their resources that the user may not list. */
+  readonly forbidden: readonly string[];
 }
 
 type Addresses = Readonly<Record<'old' | 'new', Address>>;
@@ -39,12 +51,12 @@ export async function compareCommand(
   [before, after]: readonly [string, string],
   paths: readonly string[],
   flags: CompareFlags,
-  readCluster: () => Promise<ClusterSnapshot>,
+  readCluster: () => Promise<ClusterObjects>,
 ): Promise<number> {
   const interruption = new AbortController();
   const pacing = { intervalMs: 1000 / flags.rate, signal: interruption.signal };
   const addresses = { old: new Address('old', before, pacing), new: new Address('new', after, pacing) };
-  const { all, inputCode } = await readRequests(paths, flags, readCluster);
+  const { requests: all, skipped, inputCode } = await readRequests(paths, flags, readCluster);
   const requests = all.filter(({ url }) => addresses.old.hasPortFor(url) && addresses.new.hasPortFor(url));
   if (requests.length < all.length)
     console.error(
@@ -53,20 +65,21 @@ export async function compareCommand(
   if (requests.length === 0)
     throw new OperatorError(
       'ERR_CONFIG_INVALID',
-      'Nothing to compare: the input has no usable Ingress, HTTPRoute or URL.',
+      'Nothing to compare: the input has no usable Ingress, HTTPRoute, IngressRoute or URL.',
     );
   if (flags.list) {
-    process.stdout.write(flags.output === 'json' ? toJson(requests) : formatRequests(requests));
+    process.stdout.write(flags.output === 'json' ? toJson(requests) : requests.map(formatRequest).join(''));
+    for (const [host, patterns] of skipped)
+      for (const pattern of patterns) warn(`${host}${pattern} needs a real value: add a URL for it`);
     return inputCode;
   }
-  if (before === after) console.error('warning: the old and the new address are the same');
   // The programs' own handlers exit at once, which would lose the results so far.
   for (const signal of ['SIGINT', 'SIGTERM'] as const)
     process.removeAllListeners(signal).once(signal, () => {
       interruption.abort(128 + constants.signals[signal]);
     });
   try {
-    return (await compareAll(requests, addresses, flags)) ? inputCode : EXIT.input;
+    return (await compareAll({ requests, skipped }, addresses, flags)) ? inputCode : EXIT.input;
   } catch (error) {
     if (interruption.signal.aborted) return Number(interruption.signal.reason);
     throw error;
@@ -75,22 +88,27 @@ export async function compareCommand(
 
 /** Returns whether a page was seen and nothing differs. Prints the results so far even if it rejects. */
 async function compareAll(
-  requests: readonly ProbeRequest[],
+  { requests, skipped }: DerivedRequests,
   addresses: Addresses,
   { output }: CompareFlags,
 ): Promise<boolean> {
   const done: Comparison[] = [];
   const report = (): ReturnType<typeof reportOf> =>
-    reportOf(requests, done, addresses.old.requests + addresses.new.requests);
+    reportOf(requests, done, addresses.old.requests + addresses.new.requests, skipped);
   const endProgress = showProgress(() => `Compared ${done.length} of ${count(requests.length, 'URL')}`);
   try {
-    for (const request of requests)
+    let isOneAddress = false;
+    for (const request of requests) {
       done.push(
         await compareRequest(request, async (side) => {
           const response = await addresses[side].send(request);
-          return response && observe(request.url, response);
+          return response && observe(request, response);
         }),
       );
+      if (isOneAddress || !addresses.old.sharesPeerWith(addresses.new)) continue;
+      isOneAddress = true;
+      warn('the old and the new address are the same');
+    }
   } finally {
     endProgress();
     for (const { title, closedPorts } of Object.values(addresses))
@@ -114,26 +132,45 @@ function showProgress(text: () => string): () => void {
   };
 }
 
+function warn(message: string): void {
+  console.error(`warning: ${printable(message)}`);
+}
+
 const toJson = (value: object): string => `${JSON.stringify(value, undefined, 2)}\n`;
 
 /** An invalid file fails the command, but the hosts of the other files are still compared. */
 async function readRequests(
   paths: readonly string[],
   { urls, config }: CompareFlags,
-  readCluster: () => Promise<ClusterSnapshot>,
-): Promise<{ readonly all: readonly ProbeRequest[]; readonly inputCode: number }> {
+  readCluster: () => Promise<ClusterObjects>,
+): Promise<DerivedRequests & { readonly inputCode: number }> {
   if (urls !== undefined)
-    return { all: parseRequests(decodeText(await readList(urls)), urls), inputCode: EXIT.fine };
+    return {
+      requests: parseRequests(decodeText(await readList(urls)), urls),
+      skipped: new Map(),
+      inputCode: EXIT.fine,
+    };
   const options = servingControllers(loadOptions(config).options, [NGINX_CONTROLLER]);
   const input = paths.includes(STANDARD_INPUT) ? await buffer(process.stdin) : undefined;
   const files = paths.length > 0 ? readFiles(paths, input) : undefined;
   const omitted = files ? omittedObjects(files) : [];
   for (const problem of omitted) console.error(formatProblem(problem));
-  const cluster = files?.cluster ?? (await readCluster());
+  const { cluster, sources } = files ? { ...files, sources: sourcesOf(files) } : decode(await readCluster());
+  const { configuration } = translateSnapshot(options, withMissingClasses(cluster));
   return {
-    all: deriveRequests(cluster, translateSnapshot(options, withMissingClasses(cluster)).configuration),
+    ...deriveRequests(namedSites(cluster, sources, warn), configuration),
     inputCode: omitted.some(({ severity }) => severity === 'error') ? EXIT.input : EXIT.fine,
   };
+}
+
+function decode({ cluster, foreign, forbidden }: ClusterObjects): {
+  readonly cluster: ClusterSnapshot;
+  readonly sources: readonly ForeignObject[];
+} {
+  for (const resource of forbidden)
+    warn(`you may not list ${resource} in all namespaces, so what they name is not compared`);
+  const text = foreign.map((item) => JSON.stringify(item)).join('\n---\n');
+  return { cluster, sources: sourcesOf(readFiles([STANDARD_INPUT], Buffer.from(text))) };
 }
 
 async function readList(file: string): Promise<Buffer> {

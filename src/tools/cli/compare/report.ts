@@ -3,10 +3,11 @@ import {
   type Comparison,
   type Difference,
   LEVELS,
-  withoutRedirectsToMissingPages,
+  withoutRedirectsToRefusals,
 } from '../../compare/compare-request.js';
 import type { Observation } from '../../compare/observation.js';
-import type { ProbeRequest } from '../../compare/requests.js';
+import { type ProbeRequest, withShownScheme } from '../../compare/requests.js';
+import { unseenPaths } from '../../compare/unseen-paths.js';
 import { count } from '../left-alone.js';
 import { printable } from '../terminal-text.js';
 
@@ -23,6 +24,8 @@ interface Finding {
   readonly host: string;
   readonly method: string;
   readonly url: string;
+  /** Of a cross-origin request. */
+  readonly origin?: string;
   /** Values that may be secret are absent. */
   readonly changes: readonly { readonly field: string; readonly old?: string; readonly new?: string }[];
 }
@@ -31,49 +34,72 @@ interface HostResult {
   readonly host: string;
   readonly result: 'differs' | 'same' | 'unseen';
   readonly reason?: string;
+  /** The paths and patterns that the reason applies to. */
+  readonly paths?: readonly string[];
 }
 
 const HIDDEN_FIELDS = ['body', 'title', 'location query'];
 const MAX_VALUE_LENGTH = 100;
 const MAX_LISTED = 20;
 
-/** @param comparisons those of the first of the `planned` requests */
+/**
+ * @param comparisons those of the first of the `planned` requests
+ * @param skipped by host, the patterns that have no request
+ */
 export function reportOf(
   planned: readonly ProbeRequest[],
   comparisons: readonly Comparison[],
   requests: number,
+  skipped: ReadonlyMap<string, readonly string[]> = new Map(),
 ): CompareReport {
-  const results = withoutRedirectsToMissingPages(comparisons);
+  const results = withoutRedirectsToRefusals(comparisons);
   const byHost = Map.groupBy(results, ({ request }) => request.url.hostname);
   return {
     complete: results.length === planned.length,
     findings: results.flatMap(findingsOf).sort((a, b) => LEVELS.indexOf(a.level) - LEVELS.indexOf(b.level)),
     hosts: Array.from(
       Map.groupBy(planned, ({ url }) => url.hostname),
-      ([host, { length }]) => ({ host, ...resultOf(byHost.get(host) ?? [], length) }),
+      ([host, { length }]) => ({ host, ...resultOf(byHost.get(host) ?? [], length, skipped.get(host)) }),
     ),
     requests,
   };
 }
 
-function resultOf(results: readonly Comparison[], planned: number): Omit<HostResult, 'host'> {
+function resultOf(
+  results: readonly Comparison[],
+  planned: number,
+  skipped: readonly string[] = [],
+): Omit<HostResult, 'host'> {
   if (results.some(({ difference }) => difference)) return { result: 'differs' };
   if (results.length < planned) return { result: 'unseen', reason: 'the comparison ended early' };
-  if (results.some(({ isRateLimited }) => isRateLimited))
+  if (results.some(({ doubt }) => doubt === 'rate-limit'))
     return { result: 'unseen', reason: 'a rate limit refused some requests; try a lower --rate' };
-  return results.some(({ isServed }) => isServed)
+  if (results.some(({ doubt }) => doubt === 'failures'))
+    return { result: 'unseen', reason: 'a few requests failed, and only at the new address' };
+  if (!results.some(({ isServed }) => isServed))
+    return { result: 'unseen', reason: 'neither address served a page' };
+  const paths = [...unseenPaths(results), ...skipped];
+  return paths.length === 0
     ? { result: 'same' }
-    : { result: 'unseen', reason: 'neither address served a page' };
+    : { result: 'unseen', reason: 'no page was seen there; add URLs that exist with --urls', paths };
 }
 
-function findingsOf({ request: { method, url }, difference }: Comparison): readonly Finding[] {
+function findingsOf({ request, difference }: Comparison): readonly Finding[] {
   if (!difference) return [];
+  const { method, url, origin } = request;
   const changes = difference.fields.map((field) => {
     const before = shownValue(field, difference.before);
     const after = shownValue(field, difference.after);
-    return before === after || HIDDEN_FIELDS.includes(field) ? { field } : { field, old: before, new: after };
+    // The status is shown even if only the hidden path of a redirect has changed.
+    const isHidden = field !== 'status' && (before === after || HIDDEN_FIELDS.includes(field));
+    return isHidden ? { field } : { field, old: before, new: after };
   });
-  return [{ level: difference.level, host: url.hostname, method, url: url.origin + url.pathname, changes }];
+  const shown = {
+    method,
+    url: withShownScheme(request, url.origin + url.pathname),
+    ...(origin !== undefined && { origin }),
+  };
+  return [{ level: difference.level, host: url.hostname, ...shown, changes }];
 }
 
 function shownValue(field: string, { fields }: Observation): string {
@@ -100,17 +126,22 @@ export function formatReport({ complete, findings, hosts, requests }: CompareRep
     ...[...groups.values()].flatMap(([first, ...others]) => (first ? formatFinding(first, others) : [])),
     ...Array.from(
       Map.groupBy(unseen, ({ reason = '' }) => reason),
-      ([reason, some]) => `UNSEEN   ${listOf(some.map(({ host }) => host))}: ${reason}`,
+      ([reason, some]) => `UNSEEN   ${listOf(some.flatMap(namesOf))}: ${reason}`,
     ),
     `${count(hosts.length, 'host')}: ${count(differs.length, 'differs', 'differ')}, ${same.length} the same, ${unseen.length} unseen; ${count(requests, 'request')}${complete ? '' : '; incomplete'}\n`,
   ].join('\n');
+}
+
+function namesOf({ host, paths = [''] }: HostResult): readonly string[] {
+  return paths.map((path) => host + printable(path));
 }
 
 function formatFinding(first: Finding, others: readonly Finding[]): string {
   const nameOf = ({ host, url }: Finding): string =>
     first.level === 'opened' ? new URL(url).pathname : host;
   const more = [...new Set([first, ...others].map(nameOf))].slice(1);
-  return `${first.level.toUpperCase().padEnd(8)} ${first.method} ${first.url}  ${formatChanges(first)}${more.length > 0 ? `  (also ${listOf(more)})` : ''}`;
+  const from = first.origin === undefined ? '' : ` from ${first.origin}`;
+  return `${first.level.toUpperCase().padEnd(8)} ${first.method} ${first.url}${from}  ${formatChanges(first)}${more.length > 0 ? `  (also ${listOf(more)})` : ''}`;
 }
 
 function formatChanges({ changes }: Finding): string {

@@ -72,11 +72,16 @@ export async function readLiveCluster(kubectl: Pick<Kubectl, 'json'>): Promise<L
   };
 }
 
-/** Lists only some kinds, none of them in the core group. Rejects if the user may not list one. */
+/** Lists only some kinds, none of them in the core group. Rejects if the user may not list one of `kinds`. */
 export async function readLiveKinds(
   kubectl: Pick<Kubectl, 'json'>,
   kinds: readonly Kind[],
-): Promise<ClusterSnapshot> {
+  foreignResources: readonly string[],
+): Promise<{
+  readonly cluster: ClusterSnapshot;
+  readonly foreign: readonly unknown[];
+  readonly forbidden: readonly string[];
+}> {
   const items = new Map<Kind, readonly unknown[]>();
   for (const { kind, plural, group } of KINDS.filter((one) => kinds.includes(one.kind))) {
     const listed = await list(kubectl, `${plural}.${group}`);
@@ -87,7 +92,12 @@ export async function readLiveKinds(
       );
     if (listed !== 'missing') items.set(kind, listed);
   }
-  return clusterOf((kind) => decodeAll(kind, items.get(kind) ?? []));
+  const lists = await Promise.all(foreignResources.map((resource) => list(kubectl, resource)));
+  return {
+    cluster: clusterOf((kind) => decodeAll(kind, items.get(kind) ?? [])),
+    foreign: lists.flatMap((listed) => (typeof listed === 'string' ? [] : listed)),
+    forbidden: foreignResources.filter((_, index) => lists[index] === 'forbidden'),
+  };
 }
 
 async function list(

@@ -66,8 +66,8 @@ export function createPlugin(exit: (code: number) => void = () => undefined): Co
       }),
     );
   addDiff(program, exit);
-  addCompare(program, exit, async (flags, kinds) =>
-    (await import('./live-cluster.js')).readLiveKinds(new Kubectl(flags), kinds),
+  addCompare(program, exit, async (flags, kinds, foreign) =>
+    (await import('./live-cluster.js')).readLiveKinds(new Kubectl(flags), kinds, foreign),
   )
     .option('--config <file>', "the gateway's configuration file")
     .option('--kubeconfig <file>', 'the kubeconfig file to use')

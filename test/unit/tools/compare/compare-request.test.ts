@@ -4,18 +4,19 @@ import fc from 'fast-check';
 import { formatReport, reportOf } from '../../../../src/tools/cli/compare/report.js';
 import { compareRequest } from '../../../../src/tools/compare/compare-request.js';
 import { observe } from '../../../../src/tools/compare/observation.js';
+import { parseRequests } from '../../../../src/tools/compare/requests.js';
 import type { ProbeResponse } from '../../../../src/tools/compare/send-request.js';
 
 type Server = Partial<ProbeResponse> | ((turn: number) => Partial<ProbeResponse>);
 
-async function compare(before: Server, after: Server, url = 'http://a.test/x/?key=SECRET') {
-  const request = { method: 'GET' as const, url: new URL(url) };
+async function compare(before: Server, after: Server, line = 'http://a.test/x/?key=SECRET') {
+  const request = parseRequests(line, 'urls')[0]!;
   const turns = { old: 0, new: 0 };
   return compareRequest(request, (side) => {
     const server = side === 'old' ? before : after;
     const response = typeof server === 'function' ? server(turns[side]++) : server;
     if (response.status === 429) return Promise.resolve(undefined);
-    return Promise.resolve(observe(request.url, { status: 200, headers: {}, body: '', ...response }));
+    return Promise.resolve(observe(request, { status: 200, headers: {}, body: '', ...response }));
   });
 }
 
@@ -23,6 +24,11 @@ const redirect = (location: string) => ({ status: 302, headers: { location } });
 const cookie = (text: string) => ({ headers: { 'set-cookie': [text] } });
 let requests = 0;
 const nextPod = () => ({ body: `pod ${requests++ % 2}` });
+const every = (period: number, response: Partial<ProbeResponse>) => (turn: number) =>
+  turn % period === 1 ? response : {};
+const PAGE = 'a'.repeat(256);
+const coded = (coding: string, body = PAGE) => ({ body, headers: { 'content-encoding': coding } });
+const caching = (value: string) => ({ headers: { 'cache-control': value } });
 const LOGIN = { status: 401, headers: { 'www-authenticate': 'Digest nonce="SECRET"' } };
 
 describe('the rule of compare', () => {
@@ -51,7 +57,30 @@ describe('the rule of compare', () => {
     ],
     ['two server errors', { status: 502 }, { status: 503 }],
     ['a failure', {}, { status: 503 }, 'FAILS 200 -> 5xx'],
+    ['a failure of every second request', {}, every(2, { status: 500 }), 'FAILS 200 -> sometimes 5xx'],
+    ['a 404 for every fourth request', {}, every(4, { status: 404 }), 'FAILS 200 -> sometimes 404'],
+    ['a 503 that each retry overcomes', {}, { followsFailure: true }, 'FAILS 200 -> sometimes 5xx'],
+    ['failures at both addresses', every(40, { status: 500 }), every(2, { status: 500 })],
     ['a rate limit', {}, { status: 429 }],
+    ["a backend's login behind a lost address list", { status: 403 }, LOGIN, 'OPENED 403 -> 401 Digest'],
+    [
+      'a lost sign-on of the same host',
+      redirect('/oauth2/start?rd=%2Fx'),
+      redirect('/login?next=/x'),
+      'OPENED 302 http://a.test -> 302 http://a.test',
+    ],
+    ['the same sign-on', redirect('/oauth2/start?rd=%2Fx'), redirect('/oauth2/start?rd=/x')],
+    ['lost compression', coded('gzip'), { body: PAGE }, 'DIFFERS compression: on -> off'],
+    ['another coding', coded('gzip'), coded('br')],
+    ['the compression of a short body', coded('gzip', 'a'), { body: 'a' }],
+    [
+      'another lifetime',
+      caching('no-store'),
+      caching('max-age=60'),
+      'DIFFERS cache-control: no-store -> max-age=60',
+    ],
+    ['the order of cache directives', caching('public, max-age=1'), caching('max-age=1,Public')],
+    ['the lifetime of error pages', { status: 404 }, { status: 404, ...caching('no-store') }],
     ['a lost login before a 429', (n) => (n < 2 ? LOGIN : { status: 429 }), {}, 'OPENED 401 Digest -> 200'],
     ['a lost login before a 503', (n) => (n < 2 ? LOGIN : { status: 503 }), {}, 'OPENED 401 Digest -> 200'],
     [
@@ -119,6 +148,82 @@ describe('the rule of compare', () => {
     const secure = await compare({ status: 404 }, { status: 404 }, 'https://a.test/x/');
     expect(reportOf([], [plain], 0).findings).to.have.length(1);
     expect(reportOf([], [secure, plain], 0).findings).to.deep.equal([]);
+  });
+
+  it('ignores a lost redirect to an HTTPS page that is forbidden, but not to one that is served', async () => {
+    const plain = await compare(redirect('https://a.test/x'), { status: 403 });
+    const secure = (status: number) => compare({ status }, { status }, 'https://a.test/x/');
+    expect(reportOf([], [await secure(403), plain], 0).findings).to.deep.equal([]);
+    expect(reportOf([], [await secure(200), plain], 0).findings).to.have.length(1);
+  });
+
+  const CORS = { 'access-control-allow-origin': 'https://app.test', 'access-control-allow-methods': 'PUT' };
+  const PREFLIGHT = 'OPTIONS http://a.test/ from https://app.test';
+  const others: readonly (readonly [string, Server, Server, string?])[] = [
+    ['GET ws://a.test/', { status: 101 }, {}, 'FAILS 101 -> 200'],
+    ['GET ws://a.test/', LOGIN, { status: 101 }, 'OPENED 401 -> 101'],
+    ['GET ws://a.test/', { status: 101 }, { status: 101, ...cookie('a=1') }],
+    ['GET ws://a.test/', {}, { status: 502 }],
+    [PREFLIGHT, { headers: CORS }, { status: 204, headers: CORS }],
+    [PREFLIGHT, { status: 204, headers: CORS }, redirect('https://a.test/')],
+    [
+      'GET http://a.test/ from https://app.test',
+      { headers: CORS },
+      {},
+      'DIFFERS access-control-allow-origin: https://app.test -> none',
+    ],
+  ];
+  for (const [line, before, after, expected] of others)
+    it(`gives ${expected ?? 'nothing'} for ${line} with ${JSON.stringify([before, after])}`, async () => {
+      const comparison = await compare(before, after, line);
+      const text = formatReport(reportOf([], [comparison], 0)).replace(`${line}  `, '');
+      expect(/^([A-Z]+) +(.*)/.exec(text)?.slice(1).join(' ')).to.equal(expected);
+    });
+
+  for (const [statuses, unseen] of [
+    [{ '/': 200, '/other': 404, '/api': 404, '/api/other': 404 }, ['/api']],
+    [{ '/': 200, '/api': 404, '/api/other': 404, '/api/items/7': 200 }, []],
+    [{ '/': 404, '/other': 404, '/api/v1': 200, '/api/v2': 404, '/api/v2/other': 404 }, ['/api/v2']],
+    [{ '/api/': 404, '/api': 200, '/apiother': 404, '/apis': 502, '/admin': 403 }, ['/apis']],
+  ] as const)
+    it(`calls [${unseen.join()}] unseen among ${JSON.stringify(statuses)}`, async () => {
+      const results = await Promise.all(
+        Object.entries(statuses).flatMap(([path, status]) => [
+          compare({ status }, { status }, `https://a.test${path}`),
+          compare(
+            redirect(`https://a.test${path}`),
+            redirect(`https://a.test${path}`),
+            `http://a.test${path}`,
+          ),
+        ]),
+      );
+      const [host] = reportOf(
+        results.map(({ request }) => request),
+        results,
+        0,
+      ).hosts;
+      expect([host?.result, host?.paths ?? []]).to.deep.equal([
+        unseen.length > 0 ? 'unseen' : 'same',
+        unseen,
+      ]);
+    });
+
+  it('calls a host unseen if too few requests fail for a report, and the same after one', async () => {
+    const resultOf = async (after: Server) => {
+      const comparison = await compare({}, after);
+      return reportOf([comparison.request], [comparison], 0).hosts[0]?.result;
+    };
+    expect(await resultOf(every(10, { status: 500 }))).to.equal('unseen');
+    expect(await resultOf(every(100, { status: 500 }))).to.equal('same');
+  });
+
+  it('reports no backend that fails periodically behind both addresses', async () => {
+    for (let period = 2; period < 12; period++)
+      for (let start = 0; start < period; start++) {
+        let turn = start;
+        const backend = () => (turn++ % period === 0 ? { status: 500 } : {});
+        expect((await compare(backend, backend)).difference, `${start} of ${period}`).to.equal(undefined);
+      }
   });
 
   it('reports a body exactly if six old responses agree and five new ones all differ from them', () => {
