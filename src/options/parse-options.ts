@@ -76,11 +76,6 @@ function optionConflicts({ kubernetes }: DecodedSections): readonly KeyProblem[]
       'watch_namespaces and namespace_selector',
     ],
     [
-      Boolean(kubernetes.isReadOnly && kubernetes.publishedService),
-      'kubernetes',
-      'read_only and published_service',
-    ],
-    [
       Boolean(connection.inCluster && connection.kubeconfig),
       'kubernetes.connection',
       'in_cluster and kubeconfig',

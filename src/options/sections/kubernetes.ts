@@ -202,7 +202,10 @@ export const kubernetesSection = section(
       meaning:
         'Changes within this window are reconciled together. For files, it is at least `10ms`, so that writes can finish.',
     }),
-    read_only: value(readFlag, { default: false, meaning: 'Writes no statuses, Events or Leases.' }),
+    read_only: value(readFlag, {
+      default: false,
+      meaning: 'Writes no statuses, Events or Leases, and ignores `published_service`.',
+    }),
     leader_election: leaderElectionSection,
     published_service: Type.Optional(publishedServiceSection),
     defaults: named(value(readParameter, { meaning: '' }), {
@@ -233,7 +236,7 @@ export const kubernetesSection = section(
     maxNamespacePatternSize: given.max_namespace_pattern_size,
     isReadOnly: given.read_only,
     leaderElection: given.leader_election,
-    ...(given.published_service && { publishedService: given.published_service }),
+    ...(given.published_service && !given.read_only && { publishedService: given.published_service }),
     classParameters,
     ...(stickySecretFile !== undefined && { stickySecretFile }),
   }),

@@ -19,6 +19,15 @@ describe('parseOptions', () => {
     expect(options.listeners['default']).to.deep.equal(DEFAULT_LISTENER_SETTINGS);
   });
 
+  it('ignores the published Service while the gateway is read-only', () => {
+    const published = (isReadOnly: boolean) =>
+      parseOptions(
+        `kubernetes: {read_only: ${isReadOnly}, published_service: {namespace: a, name: b}}`,
+        'test',
+      ).kubernetes.publishedService;
+    expect([published(false), published(true)]).to.deep.equal([{ namespace: 'a', name: 'b' }, undefined]);
+  });
+
   type Fault = readonly [name: string, text: string, messages: readonly string[]];
   const faults: readonly Fault[] = [
     [
