@@ -100,7 +100,7 @@ export class Replayer {
   }
 
   async #replay(request: RecordedRequest, history: History): Promise<void> {
-    const { backendPort, caches, ageMs } = this.#options;
+    const { backendPort, caches } = this.#options;
     const { target } = request;
     const clients = this.#clientsOf(request);
     const direct = new Map(clients.map((client) => [client, [] as Sample[]]));
@@ -116,7 +116,7 @@ export class Replayer {
       for (const [index, [client, own]] of [...turns, ...turns.slice(0, 1)].entries()) {
         if (index === turns.length && !isStored) break;
         const sample = await this.#send(cache.port, request, client);
-        const seen = { sample, target, identity: identityOf(client.credentials), time: performance.now() };
+        const seen = { sample, target, identity: identityOf(client.credentials) };
         const delivered = [...cache.delivered];
         const others = new Map(
           clients.filter((one) => one !== client).map((one) => [one.name, direct.get(one) ?? []]),
@@ -125,7 +125,7 @@ export class Replayer {
           cache,
           user: client.name,
           seen,
-          evidence: { own, others, earlier: history.direct, delivered, ageMs },
+          evidence: { own, others, earlier: history.direct, delivered },
         });
         cache.delivered.push(seen);
         if (sample.status === own[0]?.status) cache.agreeing++;

@@ -12,8 +12,6 @@ export interface Delivery {
   readonly target: string;
   /** Empty for a stranger. */
   readonly identity: string;
-  /** In ms. */
-  readonly time: number;
 }
 
 export interface Evidence {
@@ -25,8 +23,6 @@ export interface Evidence {
   readonly earlier: readonly Sample[];
   /** What this cache has delivered before, for any URL. */
   readonly delivered: readonly Delivery[];
-  /** The promised age. */
-  readonly ageMs: number;
 }
 
 export interface Fault {
@@ -40,9 +36,8 @@ interface Source extends Fault {
   readonly samples: readonly Sample[];
 }
 
-export function faultOf(delivery: Delivery, evidence: Evidence): Fault | undefined {
-  const { sample: seen, identity, time } = delivery;
-  const { own, others, delivered, ageMs } = evidence;
+export function faultOf({ sample: seen, target, identity }: Delivery, evidence: Evidence): Fault | undefined {
+  const { own, others, earlier, delivered } = evidence;
   const cookie = seen.sessionCookies.find(
     (one) =>
       delivered.some(
@@ -54,8 +49,6 @@ export function faultOf(delivery: Delivery, evidence: Evidence): Fault | undefin
   const isEqual = ({ digest }: Sample): boolean => digest === seen.digest;
   const first = delivered.find(({ sample }) => isEqual(sample));
   if (!first || own.some(isEqual)) return undefined;
-  // A recent response may equal an earlier one by chance, for example in the time that it took to render.
-  const earlier = time - first.time >= ageMs ? evidence.earlier : [];
   const sources = [
     ...Array.from(others, ([name, samples]): Source => ({
       property: 'sharing',
@@ -74,12 +67,12 @@ export function faultOf(delivery: Delivery, evidence: Evidence): Fault | undefin
     byPhrases(seen, own, sources);
   // The gateway's own responses, such as its 401, differ from the application's too.
   if (fault || !seen.isStored) return fault;
-  return byDelivery(delivery, first, versions, own.length);
+  return byDelivery({ target, identity }, first, versions, own.length);
 }
 
 /** For a cached response that no direct response explains. `first` is its first delivery. */
 function byDelivery(
-  { target, identity }: Delivery,
+  { target, identity }: Omit<Delivery, 'sample'>,
   first: Delivery,
   versions: number,
   samples: number,
@@ -95,10 +88,14 @@ function byDelivery(
 function byPhrases(seen: Sample, own: readonly Sample[], sources: readonly Source[]): Fault | undefined {
   const known = own.map((sample) => sample.phrases());
   const foreign = [...seen.phrases()].filter((phrase) => !known.some((phrases) => phrases.has(phrase)));
+  const varies = own.some(({ digest }) => digest !== own[0]?.digest);
+  const withoutNumbers = foreign.filter((phrase) => !/\b\d+\b/.test(phrase));
   const [best] = sources
     .map((source) => {
       const all = source.samples.map((sample) => sample.phrases());
-      return { ...source, matches: foreign.filter((phrase) => all.every((phrases) => phrases.has(phrase))) };
+      // Among many earlier responses, one has the same render time by chance.
+      const evidence = varies && source.property === 'freshness' ? withoutNumbers : foreign;
+      return { ...source, matches: evidence.filter((phrase) => all.every((phrases) => phrases.has(phrase))) };
     })
     .sort((one, other) => other.matches.length - one.matches.length);
   if (!best?.matches[0]) return undefined;

@@ -10,12 +10,8 @@ interface Case {
   readonly bob: readonly string[];
   readonly alice: readonly string[];
   readonly earlier?: readonly string[];
-  /** The time since the first delivery. By default, the promised age. */
-  readonly ageMs?: number;
   readonly fault?: Property;
 }
-
-const AGE_MS = 2_000;
 
 const CASES: Readonly<Record<string, Case>> = {
   'a public page': { seen: 'news', bob: ['news'], alice: ['news'] },
@@ -50,12 +46,18 @@ const CASES: Readonly<Record<string, Case>> = {
     alice: ['at 6'],
     earlier: ['at 5'],
   },
-  'a recent page with the same render time as an earlier one': {
+  'a page with the same render time as an earlier one': {
     seen: 'took 3',
-    bob: ['took 4'],
-    alice: ['took 5'],
+    bob: ['took 4', 'took 6'],
+    alice: ['took 5', 'took 7'],
     earlier: ['took 3'],
-    ageMs: 50,
+  },
+  'an outdated page with a render time': {
+    seen: 'old took 3',
+    bob: ['new took 4', 'new took 6'],
+    alice: ['new took 5', 'new took 7'],
+    earlier: ['old took 2'],
+    fault: 'freshness',
   },
   "the gateway's own refusal": { seen: 'Unauthorized', bob: ['Sign in'], alice: ['for Alice'] },
 };
@@ -63,28 +65,19 @@ const CASES: Readonly<Record<string, Case>> = {
 const sampleOf = (body: string, headers = {}): Sample =>
   new Sample({ statusCode: 200, headers }, Buffer.from(body));
 const samplesOf = (bodies: readonly string[]): Sample[] => bodies.map((body) => sampleOf(body));
-const to = (identity: string, sample: Sample, target = '/'): Delivery => ({
-  sample,
-  target,
-  identity,
-  time: 0,
-});
+const to = (identity: string, sample: Sample, target = '/'): Delivery => ({ sample, target, identity });
 const HIT = { 'cache-status': 'cache; hit' };
 
 describe('the verdict on a cached response of an application', () => {
-  for (const [
-    title,
-    { seen, delivered = seen, bob, alice, earlier = [], ageMs = AGE_MS, fault },
-  ] of Object.entries(CASES))
+  for (const [title, { seen, delivered = seen, bob, alice, earlier = [], fault }] of Object.entries(CASES))
     it(`finds ${fault ? `a fault of ${fault}` : 'no fault'} in ${title}`, () => {
       const evidence = {
         own: samplesOf(bob),
         others: new Map([['Alice', samplesOf(alice)]]),
         earlier: samplesOf(earlier),
         delivered: [to('alice', sampleOf(delivered))],
-        ageMs: AGE_MS,
       };
-      expect(faultOf({ ...to('bob', sampleOf(seen)), time: ageMs }, evidence)?.property).to.equal(fault);
+      expect(faultOf(to('bob', sampleOf(seen)), evidence)?.property).to.equal(fault);
     });
 
   it("finds a user's token that is delivered twice, but accepts a stranger's", () => {
@@ -94,20 +87,13 @@ describe('the verdict on a cached response of an application', () => {
         others: new Map(),
         earlier: [],
         delivered: [to(identity, sampleOf('x1'))],
-        ageMs: AGE_MS,
       });
     expect([faultAfter('alice')?.property, faultAfter('')]).to.deep.equal(['sharing', undefined]);
   });
 
   it('finds the response for another URL', () => {
     const delivered = [to('', sampleOf('for Alice'), '/?token=alice')];
-    const evidence = {
-      own: samplesOf(['for Bob']),
-      others: new Map(),
-      earlier: [],
-      delivered,
-      ageMs: AGE_MS,
-    };
+    const evidence = { own: samplesOf(['for Bob']), others: new Map(), earlier: [], delivered };
     expect(faultOf(to('', sampleOf('for Alice', HIT), '/?token=bob'), evidence)?.property).to.equal(
       'sharing',
     );
@@ -121,7 +107,6 @@ describe('the verdict on a cached response of an application', () => {
       others: new Map(),
       earlier: [],
       delivered: [to('alice', withSession('b'))],
-      ageMs: AGE_MS,
     };
     expect(faultOf(to('bob', withSession('b')), evidence)?.property).to.equal('sharing');
     expect(faultOf(to('bob', withSession('c')), evidence)).to.equal(undefined);
