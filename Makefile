@@ -67,7 +67,7 @@ include $(filter-out $(MAKEFILE_LIST),$(wildcard mk/*.mk))
 ##@ Other programs
 
 .PHONY: test-nginx
-test-nginx: install ## compare snippets with nginx (Debian: nginx, libnginx-mod-http-headers-more-filter)
+test-nginx: install ## compare snippets and the manual's server block with nginx (Debian: nginx, libnginx-mod-http-headers-more-filter)
 	@$(RUN_TYPESCRIPT) test/nginx/compare.ts
 
 .PHONY: test-waf
