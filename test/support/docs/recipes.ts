@@ -138,6 +138,11 @@ const CACHES: readonly Recipe[] = [
     check: suppliesLifetime,
   },
   {
+    sections: ['guides/scale-to-zero.md#Create the policies'],
+    visitors: MEMBERS,
+    check: storesNoMembersPage,
+  },
+  {
     sections: ['guides/nextjs.md#Create the route and the policy'],
     host: 'app.example.com',
     visitors: MEMBERS,
