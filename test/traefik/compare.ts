@@ -5,14 +5,16 @@
 
 import { once } from 'node:events';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
+import { createServer, type RequestListener } from 'node:http';
+import { createServer as createSecureServer } from 'node:https';
 import { join } from 'node:path';
 
+import type { MigrateOptions, MigrateOutput } from '../../src/tools/cli/migrate-command.js';
 import { Cluster, repository } from '../e2e/runner/cluster.js';
 import { eventually, launch, mustRun } from '../e2e/runner/command.js';
 import type { Fields } from '../support/app/migrated-site.js';
 import type { Probe, Site } from './sites.js';
-import { sendRequest } from '../support/send-request.js';
+import { sendRequest, type TestResponse } from '../support/send-request.js';
 
 /** What a client and a backend see of one request. */
 interface Outcome {
@@ -24,12 +26,15 @@ interface Outcome {
 }
 
 const SEED = Number(process.env['STRESS_SEED'] ?? 1);
-/** Of each of the three kinds. A Gateway has at most 64 listeners. */
-const SITES = Math.min(Number(process.env['STRESS_SITES'] ?? 30), 63);
+/** Of each of the four kinds. A Gateway has at most 64 listeners. */
+const SITES = Math.min(Number(process.env['STRESS_SITES'] ?? 30), 57);
 const RESULTS = join(repository, 'build', 'traefik');
 const API_PORT = 9099;
 const COMPARED_HEADERS = ['authorization', 'x-user', 'x-role', 'x-tenant', 'x-forwarded-prefix'];
-const OTHER_RULE = /takes requests that Traefik sends to|hides .* get 404|no longer matches paths/;
+const OTHER_RULE =
+  /takes requests that Traefik sends to|hides .* get 404|no longer matches paths|other clients get 403/;
+/** A TCP or TLS listener refuses a client by closing its connection. */
+const NO_RESPONSE: TestResponse = { status: 0, headers: {}, body: '' };
 const [, , traefik = 'traefik', kubeconfig] = process.argv;
 
 async function inNewCluster(): Promise<number> {
@@ -54,16 +59,27 @@ async function inNewCluster(): Promise<number> {
 async function compare(config: string): Promise<number> {
   const { generateSites, infrastructureOf, BACKENDS, TRAEFIK_CRDS, ...constants } =
     await import('./sites.js');
-  const sites = generateSites(SEED, SITES);
+  const { generateIngressRouteSites, CRD_CLASS } = await import('./ingress-route-sites.js');
+  const [others, ofCrds] = [generateSites(SEED, SITES), generateIngressRouteSites(SEED, SITES)];
+  const sites = [...others, ...ofCrds];
   await startBackends();
   await mustRun(['kubectl', 'apply', '--server-side', '-k', 'crds']);
   await create(TRAEFIK_CRDS);
   await mustRun(['kubectl', 'wait', '--for', 'condition=Established', 'crd', '--all', '--timeout', '120s']);
-  await create([...infrastructureOf(sites), ...BACKENDS, ...sites.flatMap(({ objects }) => objects)]);
-  const stopTraefik = await startTraefik(sites, constants.INGRESS_PORT);
+  const infrastructure = infrastructureOf(others);
+  const isGateway = ({ kind }: Fields): boolean => kind === 'Gateway';
+  const crdObjects = ofCrds.flatMap(({ objects }) => objects);
+  await create([...infrastructure.filter((one) => !isGateway(one)), ...BACKENDS, ...crdObjects]);
+  // The routes of the other sites would close the IngressRoutes that have no host, so they are created afterwards.
+  const entryPoint = new Map(ofCrds.map(({ port }) => [`port-${String(port)}`, port]));
+  const outputs = [await convert(config, { gateways: true, class: CRD_CLASS, entryPoint })];
+  await create([...infrastructure.filter(isGateway), ...others.flatMap(({ objects }) => objects)]);
+  const stopTraefik = await startTraefik(sites, CRD_CLASS, constants.INGRESS_PORT);
   const expected = await probe(sites);
   await stopTraefik();
-  const report = await serveConverted(config, BACKENDS, constants.INGRESS_PORT);
+  outputs.push(await convert(config, { gateways: true }), await convert(config, {}));
+  const ofTls = crdObjects.filter(({ kind }) => kind === 'Secret' || kind === 'Service');
+  const report = await serveConverted(outputs, [...BACKENDS, ...ofTls]);
   const actual = await probe(sites);
 
   const totals = { same: 0, refused: 0, closed: 0, explained: 0 };
@@ -71,6 +87,9 @@ async function compare(config: string): Promise<number> {
     const lines = report
       .filter((line) => line.includes(`apps/${site.name}-`) || line.startsWith('DEFAULT'))
       .join('\n');
+    const served = site.probes.filter((one) => expected.get(one)?.backend !== undefined).length;
+    if (served !== (site.served ?? served))
+      throw new Error(`Traefik served ${String(served)} requests of ${site.name}`);
     const faults = site.probes.flatMap((one) => {
       const [before = { status: 0 }, after = { status: 0 }] = [expected.get(one), actual.get(one)];
       if (before.backend === undefined) totals.refused++;
@@ -108,6 +127,7 @@ function explanationOf(
 ): RegExp | 'exposed' | 'unexplained' | undefined {
   if (JSON.stringify(before) === JSON.stringify(after)) return undefined;
   if (before.backend === undefined && after.backend !== undefined) return 'exposed';
+  if (after.status === 0) return 'unexplained';
   if (isUnusualPath) return /repeated slashes are forwarded/;
   if (after.status === 500)
     return /^CLOSED|without its restrictions|which would see|would run an auth|earlier authentication may set|combines a regular/m;
@@ -142,8 +162,9 @@ async function create(objects: readonly Fields[]): Promise<void> {
 /** The authentication service decides by everything that an earlier Middleware can change. */
 async function startBackends(): Promise<void> {
   const { AUTH_PORT, BACKEND_PORTS, NODE_ADDRESS } = await import('./sites.js');
-  for (const port of BACKEND_PORTS) {
-    const server = createServer(({ url, headers }, response) => {
+  const { CERTIFICATE, TLS_BACKEND_PORT } = await import('./ingress-route-sites.js');
+  for (const port of [...BACKEND_PORTS, TLS_BACKEND_PORT]) {
+    const respond: RequestListener = ({ url, headers }, response) => {
       if (port === AUTH_PORT) {
         const isAllowed =
           headers.cookie === 'session=1' &&
@@ -157,14 +178,21 @@ async function startBackends(): Promise<void> {
       }
       const seen = Object.fromEntries(COMPARED_HEADERS.map((name) => [name, headers[name]]));
       response.end(JSON.stringify({ backend: port, url, headers: seen }));
-    });
+    };
+    const { certificate: cert, privateKey: key } = CERTIFICATE;
+    const server =
+      port === TLS_BACKEND_PORT ? createSecureServer({ cert, key }, respond) : createServer(respond);
     // A proxy that reuses a connection while the server closes it would respond with 502.
     server.keepAliveTimeout = 0;
     await once(server.listen(port, NODE_ADDRESS), 'listening');
   }
 }
 
-async function startTraefik(sites: readonly Site[], ingressPort: number): Promise<() => Promise<unknown>> {
+async function startTraefik(
+  sites: readonly Site[],
+  crdClass: string,
+  ingressPort: number,
+): Promise<() => Promise<unknown>> {
   const ports = [...new Set(sites.map(({ port }) => port))];
   const child = launch([
     traefik,
@@ -174,6 +202,8 @@ async function startTraefik(sites: readonly Site[], ingressPort: number): Promis
     '--api.insecure',
     '--global.checkNewVersion=false',
     ...['gateway', 'crd', 'ingress'].map((name) => `--providers.kubernetes${name}`),
+    '--providers.kubernetescrd.allowCrossNamespace',
+    `--providers.kubernetescrd.ingressClass=${crdClass}`,
   ]);
   let log = '';
   for (const stream of [child.stdout, child.stderr]) stream?.on('data', (text) => (log += String(text)));
@@ -183,7 +213,7 @@ async function startTraefik(sites: readonly Site[], ingressPort: number): Promis
       const routers = Object.entries(
         ((await response.json()) as { routers: Record<string, { status: string }> }).routers,
       );
-      const isLoaded = ['@kubernetesgateway', '@kubernetes'].every((suffix) =>
+      const isLoaded = ['@kubernetesgateway', '@kubernetescrd', '@kubernetes'].every((suffix) =>
         routers.some(([name]) => name.endsWith(suffix)),
       );
       if (!isLoaded || routers.some(([, { status }]) => status === 'disabled'))
@@ -195,18 +225,13 @@ async function startTraefik(sites: readonly Site[], ingressPort: number): Promis
   return () => (child.kill('SIGKILL'), once(child, 'close'));
 }
 
-/** Converts the cluster's objects, lets the API server check the result, and serves it. Returns the report. */
-async function serveConverted(
-  config: string,
-  backends: readonly Fields[],
-  ingressPort: number,
-): Promise<readonly string[]> {
+/** Converts the objects of the cluster. */
+async function convert(config: string, flags: Partial<MigrateOptions>): Promise<MigrateOutput> {
   const { migrateCommand } = await import('../../src/tools/cli/migrate-command.js');
-  const { startGateway } = await import('../support/start-gateway.js');
-  const { OUR_CLASS } = await import('../support/translation/manifests.js');
+  const { INGRESS_PORT } = await import('./sites.js');
   const file = join(RESULTS, 'config.yaml');
-  writeFileSync(file, JSON.stringify({ kubernetes: { ingress: { http_port: ingressPort } } }));
-  const flags = {
+  writeFileSync(file, JSON.stringify({ kubernetes: { ingress: { http_port: INGRESS_PORT } } }));
+  return migrateCommand([], {
     kubeconfig: config,
     config: file,
     class: 'traefik',
@@ -214,8 +239,17 @@ async function serveConverted(
     copyClass: 'trickster',
     gatewayNamespace: 'apps',
     output: 'yaml',
-  };
-  const outputs = [await migrateCommand([], { ...flags, gateways: true }), await migrateCommand([], flags)];
+    ...flags,
+  });
+}
+
+/** Lets the API server check the converted objects, and serves them. Returns the report. */
+async function serveConverted(
+  outputs: readonly MigrateOutput[],
+  backends: readonly Fields[],
+): Promise<readonly string[]> {
+  const { startGateway } = await import('../support/start-gateway.js');
+  const { OUR_CLASS } = await import('../support/translation/manifests.js');
   const [text, report] = [
     outputs.map((one) => one.text).join('---\n'),
     outputs.map((one) => one.report).join(''),
@@ -239,10 +273,11 @@ async function probe(sites: readonly Site[]): Promise<ReadonlyMap<Probe, Outcome
   for (const { port, probes } of sites)
     await Promise.all(
       probes.map(async (one) => {
-        const { status, headers, body } = await sendRequest(port, one);
+        const { status, headers, body } = await sendRequest(port, one).catch(() => NO_RESPONSE);
         outcomes.set(one, {
           status,
-          location: headers.location,
+          // The case of a hostname has no meaning.
+          location: headers.location?.replace(/^\w+:\/\/[^/]+/, (origin) => origin.toLowerCase()),
           ...(status === 200 && (JSON.parse(body) as Fields)),
         });
       }),

@@ -18,6 +18,8 @@ export interface Site {
   readonly port: number;
   readonly objects: readonly Fields[];
   readonly probes: readonly Probe[];
+  /** How many of them Traefik must serve, if the site is not generated. */
+  readonly served?: number;
 }
 
 export interface Probe extends TestRequest {
@@ -26,7 +28,7 @@ export interface Probe extends TestRequest {
 }
 
 const forwardAuth = { address: 'http://backend-9.apps.svc.cluster.local/', authResponseHeaders: ['X-User'] };
-const GUARDS = [
+export const GUARDS = [
   { ipAllowList: { sourceRange: ['192.0.2.0/24'] } },
   { ipAllowList: { sourceRange: ['127.0.0.0/8'] } },
   { basicAuth: { secret: 'users' } },
@@ -34,7 +36,7 @@ const GUARDS = [
   { forwardAuth },
   { forwardAuth: { ...forwardAuth, authRequestHeaders: ['Cookie', 'X-Role'] } },
 ];
-const EDITS = [
+export const EDITS = [
   { headers: { customRequestHeaders: { 'X-User': '' } } },
   { headers: { customRequestHeaders: { 'X-Role': 'guest' } } },
   { headers: { customRequestHeaders: { 'X-Role': '', 'X-Tenant': '' } } },
@@ -187,10 +189,7 @@ function routeSite(
     name,
     port,
     objects,
-    probes: probesOf(
-      name,
-      routes.some(({ host }) => host !== 'www'),
-    ),
+    probes: probesOf(hostsOf(name, routes)),
   };
 }
 
@@ -219,10 +218,7 @@ function ingressSite(name: string, specs: typeof ingresses extends fc.Arbitrary<
     name,
     port: INGRESS_PORT,
     objects,
-    probes: probesOf(
-      name,
-      specs.some(({ host }) => host !== 'www'),
-    ),
+    probes: probesOf(hostsOf(name, specs)),
   };
 }
 
@@ -233,9 +229,13 @@ function middlewaresOf(owner: string, chain: readonly Fields[]) {
   });
 }
 
-function probesOf(name: string, hasOtherHosts: boolean): readonly Probe[] {
+function hostsOf(name: string, routes: readonly { readonly host: string }[]): readonly string[] {
+  const hasOtherHosts = routes.some(({ host }) => host !== 'www');
+  return ['www', ...(hasOtherHosts ? ['blog'] : [])].map((label) => `${label}.${name}.test`);
+}
+
+export function probesOf(hosts: readonly string[]): readonly Probe[] {
   const forged = { 'x-user': 'forged', 'x-tenant': 'forged' };
-  const hosts = ['www', ...(hasOtherHosts ? ['blog'] : [])].map((label) => `${label}.${name}.test`);
   return hosts.flatMap((host) =>
     [...PATHS, ...UNUSUAL_PATHS].flatMap((path) => [
       { host, path, headers: forged },

@@ -10,7 +10,6 @@ import type { KubeClient } from '../../control-plane/kube/client/kube-client.js'
 import { type KubeConfigLocation, loadKubeConfig } from '../../control-plane/kube/client/kube-config.js';
 import { KubeListWatch } from '../../control-plane/kube/watch/list-watch.js';
 import { systemClock } from '../../shared/util/async/clock.js';
-import { groupBy } from '../../shared/util/collections/collections.js';
 import { productVersion } from '../../shared/util/version.js';
 import { isKongAbsent } from '../../control-plane/kube/discovery/discover-group.js';
 
@@ -29,7 +28,17 @@ const OWN_KINDS: readonly Kind[] = [
   'TricksterCachePolicy',
 ];
 
-const MIDDLEWARES = ['middlewares.traefik.io', 'middlewares.traefik.containo.us'];
+const ofTraefik = (...plurals: readonly string[]): readonly string[] =>
+  plurals.flatMap((plural) => [`${plural}.traefik.io`, `${plural}.traefik.containo.us`]);
+
+const MIDDLEWARES = ofTraefik('middlewares');
+
+/** Read only if the cluster has IngressRoutes, whose hosts Traefik's Ingresses may share. */
+const OF_INGRESS_ROUTES = [
+  ...ofTraefik('middlewaretcps', 'serverstransports', 'tlsoptions', 'tlsstores', 'traefikservices'),
+  'ingresses.networking.k8s.io',
+  'ingressclasses.networking.k8s.io',
+];
 
 /** As `plural.group`. */
 const RESOURCES = [
@@ -39,6 +48,7 @@ const RESOURCES = [
   'httproutefilters.gateway.envoyproxy.io',
   'envoyproxies.gateway.envoyproxy.io',
   ...MIDDLEWARES,
+  ...ofTraefik('ingressroutes', 'ingressroutetcps', 'ingressrouteudps'),
 ];
 
 /**
@@ -52,15 +62,14 @@ export async function listGatewayObjects(
   const authentication = new KubeAuthentication(() => loadKubeConfig(location), systemClock);
   const client = new HttpKubeClient(authentication, `trickster-gateway/${productVersion()}`);
   try {
-    const groups = groupBy(only ? MIDDLEWARES : RESOURCES, (resource) =>
-      resource.slice(resource.indexOf('.') + 1),
-    );
     const lacksKong = !only && (await isKongAbsent(client));
     const lists = await Promise.all([
       ...(only ? [] : [list(client, 'v1', 'Namespace', 'namespaces'), listServices(client, lacksKong)]),
-      ...[...groups].map(([group, resources]) => listGroup(client, group, resources)),
+      listResources(client, only ? MIDDLEWARES : RESOURCES),
     ]);
-    const objects = lists.flat();
+    const listed = lists.flat();
+    const hasIngressRoutes = listed.some((one) => textAt(one, 'kind')?.startsWith('IngressRoute') === true);
+    const objects = [...listed, ...(hasIngressRoutes ? await listResources(client, OF_INGRESS_ROUTES) : [])];
     const configMaps = await Promise.all(
       [...new Set(objects.flatMap(configMapPathsOf))].map((path) => ifFound(client.get(path))),
     );
@@ -78,6 +87,14 @@ async function listServices(client: KubeClient, lacksKong: boolean): Promise<rea
     if (isStatus(error, 403) && lacksKong) return [];
     throw error;
   }
+}
+
+async function listResources(client: KubeClient, all: readonly string[]): Promise<readonly JsonObject[]> {
+  const groups = Map.groupBy(all, (resource) => resource.slice(resource.indexOf('.') + 1));
+  const lists = await Promise.all(
+    [...groups].map(([group, resources]) => listGroup(client, group, resources)),
+  );
+  return lists.flat();
 }
 
 /** Lists each kind in the most preferred version that has it. */

@@ -1,6 +1,7 @@
 import { stringify } from 'yaml';
 
 import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
+import type { Kind } from '../../control-plane/apis/kinds.js';
 import { certificateNamesOf } from '../../control-plane/graph/references/certificate-secret.js';
 import { createLibraries } from '../../app/translation/libraries.js';
 import { configuredNames } from '../../options/configured-names.js';
@@ -25,6 +26,7 @@ import type { IngressOptions } from '../../options/sections/ingress.js';
 import { OperatorError } from '../../shared/util/errors.js';
 import { groupBy } from '../../shared/util/collections/collections.js';
 import { isRecord, recordsOf } from '../../shared/util/is-record.js';
+import { ROUTE_KINDS } from '../migrate/attachments.js';
 import { describe, type SourceObject } from '../migrate/conversion.js';
 import { convertForeignIngresses } from '../migrate/foreign-ingresses.js';
 import { withForeignClasses } from '../migrate/ingress-annotations.js';
@@ -35,7 +37,9 @@ import {
   convertGateways,
   type GatewayFlags,
   conversionSettings,
+  describeFinding,
   describeLostDefaults,
+  omittedRoutes,
   readClusterGateways,
   sourcesOf,
 } from './migrate-gateways-command.js';
@@ -49,7 +53,6 @@ export interface MigrateOptions extends GatewayFlags {
   /** Convert the Gateways and routes of another implementation instead of Ingresses. */
   readonly gateways?: boolean;
   readonly gatewayClass: string;
-  readonly gatewayNamespace: string;
   /** Only say how ready everything is. */
   readonly check?: boolean;
   /** Only print a table of how each Ingress is served as it is. */
@@ -68,7 +71,6 @@ export interface MigrateOutput {
 }
 
 const GATEWAYS_HINT = 'The objects of Envoy Gateway or Traefik are converted with --gateways';
-const INGRESS_ROUTES_HINT = "Traefik's IngressRoutes are not converted: replace them yourself";
 const NOT_READ =
   "NOT READ  the old controller's own configuration and address, its custom resources outside the input files, HTTPRoutes on the same hosts, and Service annotations whose keys suggest no Ingress controller or restriction: check them for access restrictions\n";
 
@@ -82,10 +84,18 @@ export async function migrateCommand(
 ): Promise<MigrateOutput> {
   const { options: loaded } = loadOptions(options.config);
   const files = paths.length === 0 ? undefined : readFiles(paths, options.standardInput);
-  const hasOnlyGateways = files?.cluster.Ingress.size === 0 && sourcesOf(files).length > 0;
-  if (options.gateways ?? (hasOnlyGateways && !isSummary(options)))
+  if (options.gateways ?? (files !== undefined && hasOnlyGateways(files) && options.report !== true))
     return fromGateways(files ?? (await readClusterGateways(options.kubeconfig)), loaded, options);
   return fromIngresses(files, loaded, options);
+}
+
+function hasOnlyGateways(files: FilesState): boolean {
+  if (files.cluster.Ingress.size > 0) return false;
+  // An invalid or encrypted object is not in the snapshot.
+  const omitted = omittedObjects(files).flatMap(({ object }) => object?.kind.split(' ') ?? []);
+  const has = (kind: Kind): boolean => files.cluster[kind].size > 0 || omitted.includes(kind);
+  const others: readonly Kind[] = ['Gateway', 'ListenerSet', ...ROUTE_KINDS];
+  return sourcesOf(files).length > 0 || (!has('Ingress') && others.some(has));
 }
 
 async function fromIngresses(
@@ -119,10 +129,16 @@ async function fromIngresses(
     plain,
     input,
     sources,
-    conversionSettings(loaded, { copyClass: options.gatewayClass }),
+    conversionSettings(loaded, {
+      copyClass: options.gatewayClass,
+      gatewayNamespace: options.gatewayNamespace,
+    }),
   );
   const defaults = `${converted.hasTraefik ? describeLostDefaults('Traefik') : ''}${converted.hasOtherController ? NOT_READ : ''}`;
-  const read = [...problems, ...hintsFor(sources, input)].map((problem) => `${problem}\n`).join('');
+  const read = [
+    ...[...problems, ...hintsFor(sources, input)].map((problem) => `${problem}\n`),
+    ...(files ? omittedRoutes(files) : []).map(describeFinding),
+  ].join('');
   if (options.report === true) {
     const { events } = translateSnapshot(servingControllers(loaded, [...ingress.controllers]), cluster);
     return {
@@ -143,12 +159,10 @@ async function fromIngresses(
 
 function hintsFor(sources: readonly SourceObject[], { Gateway }: ClusterSnapshot): readonly string[] {
   const hasGateways = sources.some(
-    ({ apiVersion }) => !apiVersion.startsWith('traefik.') || Gateway.size > 0,
+    ({ apiVersion, kind }) =>
+      !apiVersion.startsWith('traefik.') || kind.startsWith('IngressRoute') || Gateway.size > 0,
   );
-  return [
-    ...(hasGateways ? [GATEWAYS_HINT] : []),
-    ...(sources.some(({ kind }) => kind.startsWith('IngressRoute')) ? [INGRESS_ROUTES_HINT] : []),
-  ];
+  return hasGateways ? [GATEWAYS_HINT] : [];
 }
 
 async function readMiddlewares(

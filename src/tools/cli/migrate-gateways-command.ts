@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 
 import { loadClientOf } from '../../app/environment/client-library.js';
 import { translationSettings } from '../../app/translation/translation-settings.js';
+import { LEGACY_CLASS_ANNOTATION } from '../../control-plane/apis/ingress/ingress.js';
 import { type FileProblem, formatProblem } from '../../control-plane/files/file-problem.js';
 import type { FilesState } from '../../control-plane/files/files-state.js';
 import { omittedObjects } from '../../control-plane/files/omitted-objects.js';
@@ -19,7 +20,11 @@ import {
   type SourceObject,
 } from '../migrate/conversion.js';
 import { type GatewayMigration, migrateGateways } from '../migrate/migrate-gateways.js';
-import { type Implementation, LOST_DEFAULTS } from '../migrate/source-gateway.js';
+import {
+  type Implementation,
+  LOST_DEFAULTS,
+  LOST_DEFAULTS_OF_INGRESS_ROUTES,
+} from '../migrate/source-gateway.js';
 import { findConvertedFaults } from './converted-faults.js';
 import { EXIT } from './exit-codes.js';
 import { count } from './left-alone.js';
@@ -30,6 +35,9 @@ export interface GatewayFlags {
   readonly class?: string;
   /** The class of the copied Gateways, if the user has chosen one. */
   readonly copyClass?: string;
+  readonly gatewayNamespace: string;
+  /** The ports of Traefik's entry points. */
+  readonly entryPoint?: ReadonlyMap<string, number>;
 }
 
 export interface ConvertedGateways {
@@ -39,6 +47,9 @@ export interface ConvertedGateways {
 }
 
 const DEDICATED_CLASS = 'trickster-dedicated';
+const OTHER_ROUTE =
+  /^(?:\w*Route|Gateway|HTTPProxy|Mapping|TCPIngress|UDPIngress|TransportServer|VirtualServer|VirtualService)(?: of |$)/;
+const LOSES_POLICY = 'a route could lose an access policy';
 
 export async function readClusterGateways(
   kubeconfig: string | undefined,
@@ -66,14 +77,31 @@ export function conversionSettings(options: Options, flags: GatewayFlags): Conve
     controllerName: options.kubernetes.controllerName,
     gatewayClass,
     fromClass: flags.class,
+    gatewayNamespace: flags.gatewayNamespace,
+    entryPoints: flags.entryPoint ?? new Map(),
     listenerSettings: translationSettings(options).listenerSettings,
     // Namespaces own hostnames only on the shared address.
     sharesHosts: gatewayClass.endsWith(DEDICATED_SUFFIX) || options.classDefaults.crossNamespacePaths,
   };
 }
 
-export function describeLostDefaults(implementation: Implementation): string {
-  return LOST_DEFAULTS[implementation].map((message) => `DEFAULT  ${implementation}: ${message}\n`).join('');
+export function describeLostDefaults(
+  implementation: Implementation,
+  messages = LOST_DEFAULTS[implementation],
+): string {
+  return messages.map((message) => `DEFAULT  ${implementation}: ${message}\n`).join('');
+}
+
+/** The routes and gateways of other APIs, which no mode of `migrate` converts. */
+export function omittedRoutes({ files }: FilesState): readonly ConversionFinding[] {
+  return [...files.values()]
+    .flatMap(({ foreign }) => foreign)
+    .filter(({ kind, raw }) => !raw && OTHER_ROUTE.test(kind))
+    .map(({ kind, namespace = 'default', name = '' }) => ({
+      object: `${kind} ${namespace}/${name}`,
+      message: 'is left out, because its kind has no converter: replace it yourself',
+      isClosed: true,
+    }));
 }
 
 export function convertGateways(state: FilesState, options: Options, flags: GatewayFlags): ConvertedGateways {
@@ -87,9 +115,9 @@ export function convertGateways(state: FilesState, options: Options, flags: Gate
       .filter(([, [first, ...others]]) => others.some(({ spec }) => !isDeepStrictEqual(spec, first?.spec)))
       .map(([name]) => `${name} is defined twice: pass the files of one cluster`),
   ];
-  if (problems.length > 0) return failure(problems);
+  if (problems.length > 0) return failure(problems, isUnclear ? LOSES_POLICY : causeOf(blocking));
   const migration = migrateGateways(state.cluster, sources, conversionSettings(options, flags));
-  if (migration.problems.length > 0) return failure(migration.problems);
+  if (migration.problems.length > 0) return failure(migration.problems, 'the result would be invalid');
   const faults = findConvertedFaults(migration.objects, state.cluster, options).map(
     ({ object, message }) => ({
       object: migration.originals.get(object) ?? object,
@@ -97,11 +125,18 @@ export function convertGateways(state: FilesState, options: Options, flags: Gate
       isClosed: true,
     }),
   );
-  const findings = [...faults, ...migration.findings];
+  const findings = [...faults, ...omittedRoutes(state), ...migration.findings];
+  const hasIngressRoutes = migration.ingressRoutes > 0;
   const report = [
+    // What restricts all routes of an entry point is the most likely to be overlooked, so it comes first.
+    hasIngressRoutes
+      ? describeLostDefaults('Traefik', [...LOST_DEFAULTS.Traefik, ...LOST_DEFAULTS_OF_INGRESS_ROUTES])
+      : '',
     ...omitted.map((problem) => `${formatProblem(problem)}\n`),
     ...findings.map(describeFinding),
-    ...migration.implementations.map(describeLostDefaults),
+    ...migration.implementations.map((one) =>
+      one === 'Traefik' && hasIngressRoutes ? '' : describeLostDefaults(one),
+    ),
     summarize({ ...migration, findings }),
   ].join('');
   return { objects: migration.objects, report, exitCode: EXIT.fine };
@@ -114,9 +149,18 @@ function preventsConversion({ severity, isDuplicate, object, path }: FileProblem
   return !isDuplicate && /(?:Gateway|ListenerSet|Route|Policy)$/.test(object?.kind ?? '');
 }
 
-/** An object that cannot be read or written may be an access policy, so no route is printed without it. */
-function failure(problems: readonly string[]): ConvertedGateways {
-  const lines = [...problems, 'Nothing was converted, because a route could lose an access policy.'];
+function causeOf(problems: readonly FileProblem[]): string {
+  const isOfFields = problems.every(
+    ({ object, path }) => path !== '' && object?.kind.endsWith('Policy') === false,
+  );
+  return problems.length > 0 && isOfFields
+    ? 'the fields above are unknown or invalid, and their objects would be missing: correct or remove them'
+    : LOSES_POLICY;
+}
+
+/** An object that cannot be read or written may restrict access, so no route is printed without it. */
+function failure(problems: readonly string[], cause: string): ConvertedGateways {
+  const lines = [...problems, `Nothing was converted, because ${cause}.`];
   return { objects: [], report: `${lines.join('\n')}\n`, exitCode: EXIT.input };
 }
 
@@ -126,27 +170,33 @@ export function sourcesOf({ files }: FilesState): readonly SourceObject[] {
     .flatMap(({ raw, name, namespace = 'default' }) => {
       const { apiVersion, kind, metadata, spec } = raw ?? {};
       if (typeof apiVersion !== 'string' || typeof kind !== 'string' || name === undefined) return [];
-      const created = isRecord(metadata) ? metadata['creationTimestamp'] : undefined;
+      const { creationTimestamp: created, annotations } = isRecord(metadata) ? metadata : {};
+      const className = isRecord(annotations) ? annotations[LEGACY_CLASS_ANNOTATION] : undefined;
       return {
         apiVersion,
         kind,
-        metadata: { name, namespace, ...(typeof created === 'string' && { creationTimestamp: created }) },
+        metadata: {
+          name,
+          namespace,
+          ...(typeof created === 'string' && { creationTimestamp: created }),
+          ...(typeof className === 'string' && { annotations: { [LEGACY_CLASS_ANNOTATION]: className } }),
+        },
         spec: isRecord(spec) ? spec : {},
       };
     });
 }
 
-function describeFinding({ object, message, isClosed }: ConversionFinding): string {
+export function describeFinding({ object, message, isClosed }: ConversionFinding): string {
   return `${isClosed ? 'CLOSED ' : 'DIFFERS'}  ${object}: ${message}\n`;
 }
 
-function summarize({ objects, findings, gateways, routes }: GatewayMigration): string {
+function summarize({ objects, findings, gateways, routes, ingressRoutes }: GatewayMigration): string {
   const kinds = [...groupBy(objects, ({ kind }) => String(kind))].map(
     ([kind, { length }]) => `${String(length)} ${kind}`,
   );
   const closed = findings.filter(({ isClosed }) => isClosed).length;
   const parts = [
-    `${count(gateways, 'Gateway')} and ${count(routes, 'route')} became ${kinds.length > 0 ? kinds.join(', ') : 'nothing'}`,
+    `${count(gateways, 'Gateway')} and ${count(routes + ingressRoutes, 'route')} became ${kinds.length > 0 ? kinds.join(', ') : 'nothing'}`,
     ...(closed > 0 ? [`${count(closed, 'problem')} (CLOSED) to fix before all requests are served`] : []),
     ...(findings.length > closed ? [count(findings.length - closed, 'difference')] : []),
   ];

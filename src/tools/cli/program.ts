@@ -284,6 +284,12 @@ function addDiff(program: Command, exit: Exit): void {
     });
 }
 
+function addEntryPoint(text: string, before?: ReadonlyMap<string, number>): ReadonlyMap<string, number> {
+  const [, name, port = ''] = /^([\w.-]+)=(.+)$/.exec(text) ?? [];
+  if (name === undefined) throw new InvalidArgumentError('must be NAME=PORT, such as postgres=5432');
+  return new Map(before).set(name, toPort(port));
+}
+
 function addMigrate(program: Command, exit: Exit): void {
   program
     .command('migrate')
@@ -293,7 +299,7 @@ function addMigrate(program: Command, exit: Exit): void {
     .argument('[paths...]', `${PATHS}; by default, the Ingresses of the cluster`)
     .option(
       '--gateways',
-      'convert the Gateways, routes and policies of another implementation instead of Ingresses',
+      'convert the Gateways, routes, IngressRoutes and policies of another implementation instead of Ingresses',
     )
     .option('--check', 'only print a summary of how many Ingresses convert unchanged')
     .option(
@@ -310,6 +316,11 @@ function addMigrate(program: Command, exit: Exit): void {
       'trickster',
     )
     .option('--gateway-namespace <namespace>', 'namespace of the generated Gateways', 'trickster-gateway')
+    .option(
+      '--entry-point <name=port>',
+      'port of an entry point of Traefik other than web and websecure; can be repeated',
+      addEntryPoint,
+    )
     .option('-o, --output <format>', 'yaml or json', 'yaml')
     .addOption(config())
     .addOption(fromEnvironment('--kubeconfig <file>', 'kubeconfig file of the cluster to read'))

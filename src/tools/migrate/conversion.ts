@@ -41,9 +41,19 @@ export interface ConversionSettings {
   readonly gatewayClass: string;
   /** Only Gateways of this class are converted. */
   readonly fromClass?: string | undefined;
+  /** The namespace of the Gateways for Traefik's IngressRoutes. */
+  readonly gatewayNamespace: string;
+  /** The ports of Traefik's entry points, as far as the user has described them. */
+  readonly entryPoints: ReadonlyMap<string, number>;
   readonly listenerSettings: (port: number) => ListenerSettings;
   /** Whether the routes of several namespaces may share a hostname. */
   readonly sharesHosts: boolean;
+}
+
+interface GrantedObject {
+  readonly kind?: string;
+  readonly namespace: string;
+  readonly name: string;
 }
 
 /** The input and the accumulated output of one run. */
@@ -109,9 +119,13 @@ export class Workspace {
     return isPermitted(referrer, to, [...this.cluster.ReferenceGrant.values()]);
   }
 
-  /** Lets a generated object refer to a Service that `source` could refer to. */
-  grant(source: KubernetesObject, from: Referrer, namespace: string, name: string): void {
-    const to = { group: '', kind: 'Service', name };
+  /** Lets a generated object refer to a Service or Secret that `source` could refer to. */
+  grant(
+    source: KubernetesObject,
+    from: Referrer,
+    { kind = 'Service', namespace, name }: GrantedObject,
+  ): void {
+    const to = { group: '', kind, name };
     if (isPermitted(from, { ...to, namespace }, [...this.cluster.ReferenceGrant.values()])) return;
     this.add({
       apiVersion: `${GATEWAY_GROUP}/v1beta1`,
@@ -121,7 +135,7 @@ export class Workspace {
     });
     this.report(
       source,
-      `a new ReferenceGrant lets every ${from.kind} in namespace ${from.namespace} use Service ${namespace}/${name}`,
+      `a new ReferenceGrant lets every ${from.kind} in namespace ${from.namespace} use ${kind} ${namespace}/${name}`,
     );
   }
 }
@@ -172,6 +186,15 @@ export class Conversion {
     this.blockers.add(source);
     this.workspace.report(source, message, true);
   }
+}
+
+/** A rule while it is converted. */
+export interface RuleLocation {
+  /** The object that the report names. */
+  readonly route: NamespacedObject;
+  /** Such as `spec.rules[0]`. */
+  readonly path: string;
+  readonly conversion: Conversion;
 }
 
 export function describe(object: KubernetesObject): string {

@@ -12,8 +12,9 @@ import type { KubernetesObject } from '../../control-plane/apis/meta.js';
 import { ignoresPolicy } from '../../control-plane/graph/policies/foreign/foreign-targets.js';
 import { isRequiredPolicyRef } from '../../control-plane/graph/references/filter-ref.js';
 import { isRecord } from '../../shared/util/is-record.js';
-import type { Attachments, Route } from './attachments.js';
-import { type ClientDetection, describeAdvice, detectionAdvice } from './client-address.js';
+import type { Attachments, OwnedListener, Route } from './attachments.js';
+import { checkBackendTls, convertBackendRef } from './backend-refs.js';
+import { type ClientDetection, describeAdvice, detectionAdvice, NODE_ADDRESSES } from './client-address.js';
 import {
   Conversion,
   describe,
@@ -21,11 +22,11 @@ import {
   type Fields,
   nonEmpty,
   problemOf,
+  type RuleLocation,
   type SourceObject,
   type Workspace,
 } from './conversion.js';
 import type { ConvertedListener } from './copy-gateways.js';
-import { convertBackend } from './envoy-gateway/backend.js';
 import { effectivePolicies } from './envoy-gateway/effective-policies.js';
 import { withoutVariables } from './envoy-gateway/header-variables.js';
 import { convertRouteFilter } from './envoy-gateway/route-filter.js';
@@ -35,7 +36,6 @@ import { editsOf, joinModifiers, type RuleContext } from './rule-filters.js';
 import { SpecReader } from './spec-reader.js';
 import { inEnvoyOrder, keepOrder, packPolicies, restricts } from './step-order.js';
 import { convertMiddleware } from './traefik/middleware.js';
-import { needsBackendTls } from './traefik/route-matches.js';
 
 /** What the rules of all kinds of routes have in common. */
 export type Rule = Partial<Pick<HttpRouteRule, 'name' | 'filters' | 'backendRefs' | 'timeouts'>> & {
@@ -60,14 +60,25 @@ export interface ConvertedRule {
   readonly guards: readonly string[];
   /** Its rate limits must not count the requests of other rules. */
   readonly hasOwnCounters?: boolean;
+  /** Equal for the rules that were one rule in the old gateway, and so share their counters. */
+  readonly counters?: string;
   readonly isClosed: boolean;
 }
 
-interface RuleLocation {
-  readonly route: Route;
-  /** Such as `spec.rules[0]`. */
-  readonly path: string;
-  readonly conversion: Conversion;
+/** What the steps of a rule depend on of its listener. */
+export interface RuleListener extends Omit<ConvertedListener, keyof OwnedListener> {
+  readonly gateway: KubernetesObject;
+  readonly listener: { readonly port: number };
+}
+
+interface RuleSteps {
+  readonly listener: RuleListener;
+  readonly middlewares: readonly SourceObject[];
+  readonly matches: RuleContext['matches'];
+  /** The fields of the rule that are already converted, such as its `backendRefs`. */
+  readonly settings: Fields;
+  /** The settings that reach the rule through a policy on its parent or its selector. */
+  readonly inherited: readonly Fields[];
 }
 
 const EXTENSIONS = new Map([
@@ -88,15 +99,31 @@ export function convertRule(rule: Rule, index: number, environment: RuleEnvironm
   for (const blocker of listener.conversion.blockers) conversion.blockers.add(blocker);
   const inherited = applyPolicies(rule, conversion, environment);
   closeForOtherPolicies(rule, conversion, environment);
-  const backendRefs = rule.backendRefs?.map((ref) => convertBackendRef(ref, location));
-  if (listener.implementation === 'Traefik' && route.kind === 'HTTPRoute') checkBackendTls(rule, location);
+  const backendRefs = rule.backendRefs?.map((ref, _, all) => convertBackendRef(ref, all, location));
+  if (listener.implementation === 'Traefik' && route.kind === 'HTTPRoute')
+    checkBackendTls(rule.backendRefs ?? [], location);
   if (route.kind !== 'HTTPRoute' && route.kind !== 'GRPCRoute')
     return convertStreamRule({ ...rule, backendRefs }, conversion, inherited, route);
+  const matches =
+    route.kind === 'HTTPRoute' ? (route.spec.rules.find((one) => one === rule)?.matches ?? []) : [];
+  const { middlewares = [] } = environment;
+  return convertSteps(rule, location, {
+    listener,
+    middlewares,
+    matches,
+    settings: { backendRefs },
+    inherited,
+  });
+}
 
+/** Adds the Middlewares and filters of an HTTP or gRPC rule to its conversion, and completes the rule. */
+export function convertSteps(rule: Rule, location: RuleLocation, given: RuleSteps): ConvertedRule {
+  const { conversion } = location;
+  const { listener, inherited } = given;
   const ofPolicies = conversion.filters.splice(0);
   const ofListener = listener.conversion.filters;
   const first = [...ofListener, ...inEnvoyOrder([...inherited, ...conversion.steps.splice(0)])];
-  const context = applyFilters(rule, location, environment);
+  const context = applyFilters(rule, location, given);
   const controls = [...inherited, ...conversion.policies];
   checkClientAddress(controls, conversion, listener);
   checkOrder(ofPolicies, controls, context, location);
@@ -109,8 +136,8 @@ export function convertRule(rule: Rule, index: number, environment: RuleEnvironm
     listener,
   );
   const { requestTimeout: request, snippets, policies, blockers } = conversion;
-  const hasTimeout = request !== undefined && route.kind === 'HTTPRoute';
-  const settings = { backendRefs, ...(hasTimeout && { timeouts: { request, ...rule.timeouts } }) };
+  const hasTimeout = request !== undefined && conversion.target.routeKind === 'HTTPRoute';
+  const settings = { ...given.settings, ...(hasTimeout && { timeouts: { request, ...rule.timeouts } }) };
   const finished = finishRule(rule, settings, filters, location);
   return {
     rule: finished,
@@ -125,7 +152,7 @@ function filtersOf(
   joined: readonly Fields[],
   { rewrite }: RuleContext,
   { route, conversion }: RuleLocation,
-  { implementation }: ConvertedListener,
+  { implementation }: RuleListener,
 ): readonly Fields[] {
   const literal =
     implementation === 'Envoy Gateway'
@@ -194,7 +221,8 @@ function finishRule(
   filters: readonly Fields[],
   { route, path, conversion }: RuleLocation,
 ): Fields {
-  const problem = problemOf(route.kind, route.apiVersion, { rules: [{ ...rule, ...settings, filters }] });
+  const kind = conversion.target.routeKind === 'GRPCRoute' ? 'GRPCRoute' : 'HTTPRoute';
+  const problem = problemOf(kind, `${GATEWAY_GROUP}/v1`, { rules: [{ ...rule, ...settings, filters }] });
   if (problem !== undefined) conversion.close(route, `${path} is not converted, because ${problem}`);
   const closing = [...conversion.blockers].slice(0, MAX_FILTERS).map(closingFilter);
   if (problem !== undefined || closing.length + filters.length > MAX_FILTERS)
@@ -265,14 +293,14 @@ function closeForOtherPolicies(rule: Rule, conversion: Conversion, environment: 
 function applyFilters(
   rule: Rule,
   location: RuleLocation,
-  { workspace, listener, middlewares = [] }: RuleEnvironment,
+  { listener, middlewares, matches }: RuleSteps,
 ): RuleContext {
-  const { route, conversion } = location;
+  const { conversion } = location;
   const context: RuleContext = {
-    matches: route.kind === 'HTTPRoute' ? (route.spec.rules.find((one) => one === rule)?.matches ?? []) : [],
+    matches,
     backendRefs: rule.backendRefs ?? [],
     rewrite: {},
-    detectionProblem: (wanted) => detectionProblem(wanted, workspace, listener),
+    detectionProblem: (wanted) => detectionProblem(wanted, conversion.workspace, listener),
   };
   for (const middleware of middlewares)
     SpecReader.read(middleware, conversion, (spec) => {
@@ -322,7 +350,7 @@ function applyExtension(
 function detectionProblem(
   wanted: ClientDetection,
   workspace: Workspace,
-  { listener }: ConvertedListener,
+  { listener }: RuleListener,
 ): string | undefined {
   const advice = detectionAdvice(wanted, workspace.settings.listenerSettings(listener.port));
   return advice === undefined ? undefined : describeAdvice(listener.port, advice);
@@ -332,13 +360,9 @@ function detectionProblem(
 function checkClientAddress(
   controls: readonly Fields[],
   conversion: Conversion,
-  listener: ConvertedListener,
+  listener: RuleListener,
 ): void {
-  if (controls.some((one) => 'ipACL' in one))
-    conversion.workspace.report(
-      listener.gateway,
-      "address lists see a node's address unless the load balancer keeps the client's: set externalTrafficPolicy: Local on the published Service",
-    );
+  if (controls.some((one) => 'ipACL' in one)) conversion.workspace.report(listener.gateway, NODE_ADDRESSES);
   if (!controls.some(({ ipACL }) => isRecord(ipACL) && ipACL['source'] === undefined)) return;
   const problem = detectionProblem(listener.detection, conversion.workspace, listener);
   if (problem !== undefined)
@@ -375,40 +399,6 @@ function checkOrder(
       route,
       `${path} combines a regular expression rewrite with extAuth, oidc, a redirect or another rewrite`,
     );
-}
-
-function checkBackendTls({ backendRefs = [] }: Rule, { route, path, conversion }: RuleLocation): void {
-  for (const { kind, name, port, namespace = route.metadata.namespace } of backendRefs)
-    if (kind === 'Service' && needsBackendTls(conversion.workspace.cluster, { namespace, name, port }))
-      conversion.close(
-        route,
-        `${path} would send plain HTTP to Service ${namespace}/${name}, for which Traefik uses TLS: add a BackendTLSPolicy`,
-      );
-}
-
-function convertBackendRef(
-  ref: NonNullable<Rule['backendRefs']>[number],
-  { route, path, conversion }: RuleLocation,
-): Fields {
-  const { workspace } = conversion;
-  const own = route.metadata.namespace;
-  const fail = (message: string): Fields => {
-    workspace.report(route, `${path}: backend ${ref.kind} ${ref.name} ${message}`, true);
-    return ref;
-  };
-  if (ref.filters?.some(({ type }) => type === 'ExtensionRef') === true)
-    return fail('has an ExtensionRef filter, which is not converted');
-  if (ref.group !== ENVOY_GROUP) return ref.kind === 'TraefikService' ? fail('is not converted') : ref;
-  const given = { ...ref, namespace: ref.namespace ?? own };
-  if (!workspace.permits(route, given)) return fail('needs a ReferenceGrant, and the input has none');
-  // Only the requests for this backend fail if it has no equivalent.
-  const converted = convertBackend(given, new Conversion(workspace, conversion.target));
-  if (!converted) return fail('is not converted, or not in the input');
-  const { group, kind, name, namespace, port } = converted;
-  if (kind !== 'Service' && namespace !== own)
-    return fail("becomes an XBackend, which must be in the route's namespace");
-  workspace.grant(route, { group: GATEWAY_GROUP, kind: route.kind, namespace: own }, namespace, name);
-  return { ...ref, group, kind, name, namespace: namespace === own ? undefined : namespace, port };
 }
 
 /** A policy cannot target a TCP, TLS or UDP route, so such a route is closed by any restriction. */

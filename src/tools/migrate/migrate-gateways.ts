@@ -33,6 +33,7 @@ import { type ConvertedListener, copyGateways } from './copy-gateways.js';
 import { convertSharedPolicies } from './envoy-gateway/shared-policies.js';
 import { addRulePolicies } from './rule-policies.js';
 import { type Implementation, implementationOf } from './source-gateway.js';
+import { convertIngressRoutes } from './traefik/ingress-routes/convert-ingress-routes.js';
 import { rankRoutes, type Variant } from './traefik/rank-routes.js';
 
 export interface GatewayMigration {
@@ -43,6 +44,7 @@ export interface GatewayMigration {
   readonly problems: readonly string[];
   readonly gateways: number;
   readonly routes: number;
+  readonly ingressRoutes: number;
   readonly implementations: readonly Implementation[];
   /** The original of each copy, both as `Kind namespace/name`. */
   readonly originals: ReadonlyMap<string, string>;
@@ -74,6 +76,7 @@ export function migrateGateways(
     ...copyRoutes(routes, { workspace, attachments, shared, listeners }),
   ]);
   copyOwnPolicies(workspace, copies);
+  const ingressRoutes = convertIngressRoutes(workspace);
   for (const source of sources)
     if (!workspace.used.has(describe(source)))
       workspace.report(
@@ -100,12 +103,14 @@ export function migrateGateways(
     problems,
     gateways: attachments.gateways.length,
     routes: routes.size,
+    ingressRoutes: ingressRoutes.count,
     implementations: [...new Set(listeners.flatMap(({ implementation }) => implementation ?? []))].sort(),
-    originals: new Map(
-      [...copies].flatMap(([original, names]) =>
-        names.map((name) => [original.slice(0, original.indexOf('/') + 1) + name, original]),
+    originals: new Map([
+      ...[...copies].flatMap(([original, names]) =>
+        names.map((name) => [original.slice(0, original.indexOf('/') + 1) + name, original] as const),
       ),
-    ),
+      ...ingressRoutes.originals,
+    ]),
   };
 }
 

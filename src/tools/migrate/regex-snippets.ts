@@ -61,6 +61,17 @@ export function toWholeText(pattern: string, anyText = '.*'): string {
   return `${start}${pattern}${structure.endsWith('$') || structure.endsWith(anyText) ? '' : anyText}`;
 }
 
+/** Replaces each `$` and `\z` that is an anchor. */
+export function replaceEndAnchors(pattern: string, replacement: string): string {
+  let isInClass = false;
+  // The first member of a class may be a closing bracket.
+  return pattern.replace(/\\.|\[:\^?[a-z]{1,8}:\]|\[\^?\]?|[\]$]/g, (token) => {
+    if (token.startsWith('[') && !token.startsWith('[:')) isInClass = !(isInClass && token.endsWith(']'));
+    else if (token === ']') isInClass = false;
+    return !isInClass && (token === '$' || token === '\\z') ? replacement : token;
+  });
+}
+
 /** A text with which everything starts that a whole-text pattern matches. */
 export function literalStartOf(pattern: string): string {
   if (hasTopLevelAlternatives(structureOf(pattern))) return '';

@@ -24,6 +24,8 @@ export interface RuleContext {
   readonly backendRefs: NonNullable<HttpRouteRule['backendRefs']>;
   /** The fields of the rule's URLRewrite filter, so far. */
   readonly rewrite: { hostname?: string | undefined; path?: Fields | undefined };
+  /** The page that an earlier Middleware shows for the status 401. */
+  signIn?: string;
   /** Returns what the configuration file lacks for finding the client IP in this way. */
   readonly detectionProblem: (wanted: ClientDetection) => string | undefined;
 }

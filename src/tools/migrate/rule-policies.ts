@@ -14,8 +14,8 @@ export function addRulePolicies(
     while (taken.has(free)) free += '-x';
     return typeof name === 'string' ? name : free;
   });
-  const groups = groupBy(converted.entries(), ([index, { policies, hasOwnCounters }]) =>
-    JSON.stringify([policies, hasOwnCounters === true && index]),
+  const groups = groupBy(converted.entries(), ([index, { policies, hasOwnCounters, counters = index }]) =>
+    JSON.stringify([policies, hasOwnCounters === true && counters]),
   );
   const target = { kind, name: metadata.name };
   for (const group of groups.values()) {

@@ -10,8 +10,8 @@ const SEVERAL_DENIALS = 'a request that several access controls deny may get the
 
 export const LOST_DEFAULTS: Readonly<Record<Implementation, readonly string[]>> = {
   Traefik: [
-    'Middlewares and TLS options of entry points, and the TLSOption named default, are not read: if they restrict access, add a policy',
-    'IngressRoutes are not converted, and only Ingresses are compared with those in the input files: if one restricts a path of a converted host, add a policy',
+    'Middlewares and TLS options of entry points are not in the manifests: if they restrict access, add a policy',
+    'only IngressRoutes get the TLSOption named default, and Gateways are not compared with IngressRoutes: if one restricts a converted host, add a policy',
     'backends get no X-Real-Ip, X-Forwarded-Port or X-Forwarded-Server: if one trusts X-Real-Ip, set it with requestRewriter',
     'repeated slashes are forwarded, and patterns see escapes such as %20 undecoded',
     'matches see repeated headers as one list, and only the first of repeated query parameters',
@@ -27,6 +27,13 @@ export const LOST_DEFAULTS: Readonly<Record<Implementation, readonly string[]>> 
     SEVERAL_DENIALS,
   ],
 };
+
+export const LOST_DEFAULTS_OF_INGRESS_ROUTES: readonly string[] = [
+  'redirects of entry points, such as from web to websecure, and routers of other providers are not in the manifests: add them',
+  'as in its Helm chart, websecure has TLS for all routes, and a route without entryPoints is on all of them: if yours differ, add spec.tls and entryPoints',
+  'references to other namespaces are followed, as with allowCrossNamespace',
+  'a rate limit counts separately in each policy that it becomes',
+];
 
 /** An application's files rarely contain the GatewayClass, so its name and the other objects count too. */
 export function implementationOf(

@@ -32,8 +32,13 @@ export class SpecReader {
   }
 
   /** Runs a converter, and then reports the fields that it did not read. */
-  static read<T>(source: SourceObject, conversion: Conversion, convert: (spec: SpecReader) => T): T {
-    const spec = new SpecReader(source, conversion, source.spec, 'spec');
+  static read<T>(
+    source: SourceObject,
+    conversion: Conversion,
+    convert: (spec: SpecReader) => T,
+    path = 'spec',
+  ): T {
+    const spec = new SpecReader(source, conversion, source.spec, path);
     conversion.workspace.used.add(`${source.kind} ${source.metadata.namespace}/${source.metadata.name}`);
     const result = convert(spec);
     spec.#reportUnread();
@@ -151,11 +156,12 @@ export class SpecReader {
     kind: string,
     name: string | undefined,
     namespace = this.source.metadata.namespace,
+    own = this.conversion.target.namespace,
   ): string | undefined {
-    const { target, workspace } = this.conversion;
-    if (name === undefined || namespace === target.namespace) return name;
+    const { workspace } = this.conversion;
+    if (name === undefined || namespace === own) return name;
     const copy = `${namespace}-${name}`;
-    const message = `${kind} ${namespace}/${name} is in another namespace than the converted policy: copy it to ${target.namespace}/${copy}`;
+    const message = `${kind} ${namespace}/${name} is in another namespace than the converted policy: copy it to ${own}/${copy}`;
     workspace.report(this.source, message, true);
     return copy;
   }

@@ -205,6 +205,46 @@ describe('migrate --gateways', () => {
     }
   });
 
+  it('is implied by files with only Gateways and routes, and names the routes of other APIs', async () => {
+    const others = [
+      k8s.manifest('MCPRoute aigateway.envoyproxy.io/v1alpha1', 'shop/tools', {}),
+      k8s.manifest('UDPRoute stunner.l7mp.io/v1', 'shop/media', {}),
+    ];
+    const { text, report } = await migrate([edge(), siteRoute('app'), ...others]);
+    expect(text).to.include('name: app-trickster');
+    expect(report)
+      .to.match(/CLOSED +MCPRoute shop\/tools: is left out/)
+      .and.to.match(/CLOSED +UDPRoute of stunner.l7mp.io shop\/media: is left out/);
+    expect((await migrate([edge()], undefined, { check: true })).text).to.include('1 Gateway and 0 routes');
+  });
+
+  it('blames an unknown field of a Gateway, not an access policy', async () => {
+    const { report } = await migrate([edge({ colour: 'red' }), siteRoute('app')]);
+    expect(report)
+      .to.include('spec.colour')
+      .and.to.include('unknown or invalid')
+      .and.not.to.include('access policy');
+  });
+
+  it('converts a Backend with TLS and h2c that names a Service, unless a route uses that Service without TLS', async () => {
+    const backend = envoy('Backend', 'shop/panel', {
+      endpoints: [{ fqdn: { hostname: 'panel.shop.svc.cluster.local', port: 8443 } }],
+      appProtocols: [`${GROUP}/h2c`],
+      tls: { insecureSkipVerify: true },
+    });
+    const service = k8s.service('shop/panel', [{ name: 'admin', port: 8443 }]);
+    const route = siteRoute('app', [{ backendRefs: [{ group: GROUP, kind: 'Backend', name: 'panel' }] }]);
+    const { find, report } = await convert([edge(), route, backend, service]);
+    expect(report).not.to.include('CLOSED');
+    expect(find('HTTPRoute')?.spec).to.have.nested.property('rules[0].backendRefs[0].kind', 'Service');
+    expect(find('BackendTLSPolicy')?.spec).to.have.nested.property('targetRefs[0].sectionName', 'admin');
+    expect(find('TricksterTrafficPolicy')?.spec).to.have.nested.property('backends.protocol', 'http2');
+    const plain = siteRoute('plain', [{ backendRefs: [{ name: 'panel', port: 8443 }] }]);
+    expect((await convert([edge(), route, backend, service, plain])).find('BackendTLSPolicy')).to.equal(
+      undefined,
+    );
+  });
+
   it('reads a cluster, and fails if a kind of policy may not be listed', async () => {
     const [api, directory] = [await FakeApiServer.start(), new TemporaryDirectory()];
     const respond = (wanted: string, body: object): void => {

@@ -50,13 +50,13 @@ const TOKEN = /&&|\|\||\w+|`[^`]*`|"(?:\\.|[^"\\\n])*"|\S/g;
 /** A variable of version 2, unlike the `{2,3}` and `\p{L}` of a regular expression. */
 const VARIABLE = /(?<!\\[pPx]?|\$)\{[A-Za-z_][\w-]*[:}]/;
 
-/** Without `syntax`, a match is of version 3 unless it has a form that only version 2 knows. Never throws. */
+/** Without `syntax`, a match is of version 3 unless it has a form of version 2 and no matcher that is new in 3. Never throws. */
 export function parseTraefikMatch(text: string, syntax?: MatchSyntax): ParsedMatch {
   if (text.length > MATCH_LIMITS.length)
     return { problem: `exceeds the limit on length at position ${String(MATCH_LIMITS.length + 1)}` };
   try {
     const calls = new Parser(text).parse();
-    const version = syntax ?? (calls.flat().some(isOfVersion2) ? 'v2' : 'v3');
+    const version = syntax ?? syntaxOf(calls.flat());
     const alternatives = calls.reduce<MatchAlternatives>(
       (some, all) =>
         either(
@@ -180,6 +180,12 @@ function conditionsOf(call: Call, syntax: MatchSyntax): MatchAlternatives {
   return conditions
     .map((all) => all.map((one) => [one]))
     .reduce<MatchAlternatives>((met, negations) => both(met, negations, call), [[]]);
+}
+
+function syntaxOf(calls: readonly Call[]): MatchSyntax {
+  const needsVersion3 = ({ name }: Call): boolean =>
+    MATCHERS.v3.has(name.toLowerCase()) && !MATCHERS.v2.has(name.toLowerCase());
+  return calls.some(isOfVersion2) && !calls.some(needsVersion3) ? 'v2' : 'v3';
 }
 
 function isOfVersion2({ name, values }: Call): boolean {

@@ -5,7 +5,9 @@ import { isIP } from 'node:net';
 
 import { GATEWAY_GROUP } from '../../../control-plane/apis/groups.js';
 import { groupBy } from '../../../shared/util/collections/collections.js';
-import { type Conversion, ENVOY_GROUP, type Fields, nonEmpty, problemOf } from '../conversion.js';
+import { recordsOf } from '../../../shared/util/is-record.js';
+import { type Conversion, ENVOY_GROUP, nonEmpty, problemOf } from '../conversion.js';
+import { addServiceTls, type BackendTls, SKIP_VERIFY } from '../service-tls.js';
 import { SpecReader } from '../spec-reader.js';
 
 export interface BackendReference {
@@ -16,11 +18,8 @@ export interface BackendReference {
   readonly port: number | undefined;
   /** The DNS name of its endpoint. */
   readonly hostname?: string;
-}
-
-interface BackendTls {
-  readonly validation: Fields;
-  readonly options?: Fields | undefined;
+  /** The Backend asked for HTTP/2, which the Service that it names may not declare. */
+  readonly needsHttp2?: boolean;
 }
 
 interface Endpoint {
@@ -58,13 +57,28 @@ function convertSpec(spec: SpecReader): BackendReference | undefined {
   const service = namedService(spec, host);
   if (host && endpoints.length > 1)
     spec.reject('endpoints', 'are converted only as IP addresses, or as one hostname');
-  else if (service && !tls && !isHttp2) return service;
-  else if (service)
-    spec.reject('', 'names a Service: refer to it directly, with a BackendTLSPolicy or appProtocol');
+  else if (service) return withProtocol(spec, service, tls, isHttp2);
   else if (host) return externalHost(spec, host, tls, isHttp2);
   else if (areAddresses(addresses)) return serviceFor(spec, addresses, tls, isHttp2);
   else spec.reject('endpoints', 'must have an ip or an fqdn, with a port');
   return undefined;
+}
+
+function withProtocol(
+  spec: SpecReader,
+  service: BackendReference,
+  tls: BackendTls | undefined,
+  needsHttp2: boolean,
+): BackendReference {
+  if (tls) {
+    const caCertificateRefs = recordsOf(tls.validation['caCertificateRefs']).map((ref) => ({
+      ...ref,
+      name: spec.localName(String(ref['kind']), String(ref['name']), undefined, service.namespace),
+    }));
+    const validation = { ...tls.validation, caCertificateRefs: nonEmpty(caCertificateRefs) };
+    addServiceTls(spec, service, { ...tls, validation });
+  }
+  return { ...service, needsHttp2 };
 }
 
 function areAddresses(endpoints: readonly Endpoint[]): boolean {
@@ -113,7 +127,7 @@ function tlsOf(spec: SpecReader, host: Endpoint | undefined): BackendTls | undef
       hostname,
       ...(caCertificateRefs ? { caCertificateRefs } : { wellKnownCACertificates: 'System' }),
     },
-    options: skipsVerification ? { 'trickstercache.org/insecure-skip-verify': 'true' } : undefined,
+    options: skipsVerification ? { [SKIP_VERIFY]: 'true' } : undefined,
   };
 }
 

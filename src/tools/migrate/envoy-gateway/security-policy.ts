@@ -352,6 +352,6 @@ function serviceOf(reader: SpecReader, referrer: 'HTTPRoute' | 'TricksterTraffic
   }
   const group = referrer === 'HTTPRoute' ? GATEWAY_GROUP : POLICY_GROUP;
   const { name, namespace, port } = service;
-  workspace.grant(source, { group, kind: referrer, namespace: target.namespace }, namespace, name);
+  workspace.grant(source, { group, kind: referrer, namespace: target.namespace }, { namespace, name });
   return { name, namespace: namespace === target.namespace ? undefined : namespace, port };
 }

@@ -1,6 +1,5 @@
 /** Converts the Traefik Middleware that a rule names in an ExtensionRef filter. An unknown kind of Middleware closes the rule. */
 
-import { groupOfVersion } from '../../../control-plane/apis/foreign-policy.js';
 import { printDuration } from '../../../control-plane/ingress/annotations/nginx/print-duration.js';
 import { parseDuration } from '../../../shared/util/text/duration.js';
 import { type Fields, nonEmpty, POLICY_GROUP } from '../conversion.js';
@@ -8,12 +7,14 @@ import { escapeRegex, redirectUrl, rewritePath } from '../regex-snippets.js';
 import { FORWARDED_HEADERS, headerFilter, onlyPrefix, type RuleContext } from '../rule-filters.js';
 import { SpecReader } from '../spec-reader.js';
 import { convertHeaders } from './headers.js';
+import { followLink } from './references.js';
 
 type Converter = (reader: SpecReader, rule: RuleContext) => void;
 
 const MAX_CHAIN_DEPTH = 8;
 const MAX_CHAINED = 64;
 const HTTP_PORT = 80;
+const UNAUTHORIZED = 401;
 const SECOND_MS = 1000;
 const SERVICE_HOST = /^([a-z0-9-]+)\.([a-z0-9-]+)(\.svc(?:\.cluster\.local)?\.?)?$/;
 
@@ -43,7 +44,8 @@ const OTHERS: Readonly<Record<string, Converter>> = {
 
 /** `depth` and `seen` bound the Middlewares that chains lead to. */
 export function convertMiddleware(spec: SpecReader, rule: RuleContext, depth = 0, seen = { count: 0 }): void {
-  spec.drop('circuitBreaker', 'contentType', 'errors', 'tap');
+  spec.drop('circuitBreaker', 'contentType', 'tap');
+  convertErrors(spec, rule);
   for (const [key, convert] of Object.entries({ ...ACCESS_CONTROLS, ...OTHERS })) {
     const reader = spec.child(key);
     if (reader) convert(reader, rule);
@@ -53,17 +55,15 @@ export function convertMiddleware(spec: SpecReader, rule: RuleContext, depth = 0
 
 function convertChain(spec: SpecReader, rule: RuleContext, depth: number, seen: { count: number }): void {
   for (const link of spec.section('chain').children('middlewares')) {
-    const { source, conversion } = spec;
-    const [namespace = source.metadata.namespace, name = ''] = [link.text('namespace'), link.text('name')];
-    const next = conversion.workspace.find(groupOfVersion(source.apiVersion), 'Middleware', namespace, name);
-    if (!next) link.reject('', `names Middleware ${namespace}/${name}, which is not in the input`);
-    else if (depth >= MAX_CHAIN_DEPTH || ++seen.count > MAX_CHAINED)
+    const next = followLink(link, 'Middleware');
+    if (!next) continue;
+    if (depth >= MAX_CHAIN_DEPTH || ++seen.count > MAX_CHAINED)
       link.reject(
         '',
         `is in a cycle, or exceeds ${String(MAX_CHAIN_DEPTH)} levels or ${String(MAX_CHAINED)} Middlewares`,
       );
     else
-      SpecReader.read(next, conversion, (chained) => {
+      SpecReader.read(next, spec.conversion, (chained) => {
         convertMiddleware(chained, rule, depth + 1, seen);
       });
   }
@@ -98,10 +98,29 @@ function convertBasicAuth(auth: SpecReader): void {
   auth.addPolicy({ authentication: { basic } });
 }
 
-function convertForwardAuth(auth: SpecReader): void {
+/** Traefik serves the page at `query` in place of the 401 of a later forwardAuth. Here the client is redirected to it. */
+function convertErrors(spec: SpecReader, rule: RuleContext): void {
+  const errors = spec.child('errors')?.restricts(false);
+  if (!errors) return;
+  const query = errors.text('query') ?? '';
+  const hasLogin = statusesOf(errors).includes(UNAUTHORIZED) && query.startsWith('/');
+  errors.skipAll();
+  errors.differs(
+    '',
+    hasLogin ? 'is converted only for the status 401 of a later forwardAuth' : 'is not converted',
+  );
+  if (hasLogin) rule.signIn = query.replace(/\{(?:status|originalStatus)\}/g, String(UNAUTHORIZED));
+}
+
+function convertForwardAuth(auth: SpecReader, rule: RuleContext): void {
   auth.skip('maxResponseBodySize', 'maxBodySize', 'preserveLocationHeader', 'trustForwardHeader');
-  const signIn = auth.text('authSigninURL');
-  if (signIn !== undefined) auth.differs('authSigninURL', 'gets the original URL as the parameter rd');
+  const signIn = auth.text('authSigninURL') ?? rule.signIn;
+  if (auth.has('authSigninURL')) auth.differs('authSigninURL', 'gets the original URL as the parameter rd');
+  else if (signIn !== undefined)
+    auth.differs(
+      '',
+      `redirects to ${signIn} after a 401: each host needs a route for it without this Middleware`,
+    );
   auth.skip('addAuthCookiesToResponse');
   auth.differs('', 'passes all cookies that the service sets to the client');
   const url = URL.parse(auth.text('address') ?? '');
@@ -127,7 +146,7 @@ function destinationOf(auth: SpecReader, { hostname, protocol, port, pathname, s
   if (suffix === undefined && !Namespace.has(namespace) && !Service.has(`${namespace}/${name}`))
     return { url: href };
   const from = { group: POLICY_GROUP, kind: 'TricksterTrafficPolicy', namespace: target.namespace };
-  workspace.grant(auth.source, from, namespace, name);
+  workspace.grant(auth.source, from, { namespace, name });
   if (protocol !== 'http:') return { url: href };
   return {
     backendRef: { name, namespace, port: port === '' ? HTTP_PORT : Number(port) },
@@ -276,17 +295,19 @@ function convertCompress(compress: SpecReader): void {
   });
 }
 
+/** The error statuses in a list of statuses and ranges. */
+function statusesOf(reader: SpecReader): readonly number[] {
+  return reader.texts('status').flatMap((range) => {
+    const [start = 0, end = start] = range.split('-').map(Number);
+    return Array.from({ length: 200 }, (_, index) => 400 + index).filter(
+      (code) => code >= start && code <= end,
+    );
+  });
+}
+
 /** Traefik counts the first attempt too. */
 function convertRetry(retry: SpecReader): void {
-  const statuses = retry
-    .restricts(false)
-    .texts('status')
-    .flatMap((range) => {
-      const [start = 0, end = start] = range.split('-').map(Number);
-      return Array.from({ length: 200 }, (_, index) => 400 + index).filter(
-        (code) => code >= start && code <= end,
-      );
-    });
+  const statuses = statusesOf(retry.restricts(false));
   const settings = {
     attempts: Math.max(0, (retry.number('attempts') ?? 1) - 1),
     statuses: nonEmpty(statuses),

@@ -1,13 +1,15 @@
 /**
- * The routers that Traefik may serve beside the Ingresses of one class: IngressRoutes, and Ingresses without a class or with
- * another class of Traefik. Only Traefik's internal entry point is told apart, and an unknown matcher matches every request.
+ * The routers that Traefik may serve beside those that are converted together: beside the Ingresses of one class, or beside
+ * the IngressRoutes. An unknown matcher matches every request.
  */
 
 import type { ClusterSnapshot } from '../../../control-plane/apis/cluster-snapshot.js';
+import type { HttpRoute } from '../../../control-plane/apis/gateway/http-route.js';
 import {
   controllerOfClass,
   effectOfAnnotation,
   TRAEFIK,
+  TRAEFIK_PREFIX,
 } from '../../../control-plane/apis/ingress/foreign-annotations.js';
 import { classNameOf, type Ingress, serviceNamesOf } from '../../../control-plane/apis/ingress/ingress.js';
 import { keyOf } from '../../../control-plane/apis/meta.js';
@@ -15,19 +17,29 @@ import { ignoredPoliciesOf } from '../../../control-plane/graph/policies/foreign
 import { intersectHostnames } from '../../../control-plane/graph/references/hostname.js';
 import type { Finding } from '../../../control-plane/ingress/migrate/finding.js';
 import { textPrefixOf } from '../../../shared/formats/http/text-prefix.js';
+import {
+  type MatchAlternatives,
+  type MatchCondition,
+  parseTraefikMatch,
+} from '../../../shared/formats/http/traefik-match.js';
 import { isRecord, recordsOf } from '../../../shared/util/is-record.js';
-import type { SourceObject } from '../conversion.js';
+import type { NamespacedObject, SourceObject, Workspace } from '../conversion.js';
 import { closing } from '../ingress-annotations.js';
-import type { Match } from './precedence.js';
+import { escapeRegex } from '../regex-snippets.js';
+import { implementationOf } from '../source-gateway.js';
+import { hostsOn, type Match } from './precedence.js';
+import { qualifiedName } from './references.js';
+import { priorityOf } from './route-matches.js';
 import { defaultPriorityOf, listOf, MIDDLEWARES, readRouter, referenceTo } from './router-annotations.js';
 
 export interface OtherRouter {
-  /** As `Kind/namespace/name`. */
-  readonly object: string;
+  readonly source: NamespacedObject;
+  /** Empty for all of them. */
+  readonly entryPoints: readonly string[];
   readonly priority: number;
   /** The Middlewares and other settings that may restrict access. */
   readonly guards: readonly string[];
-  readonly mayMatch: (rule: ConvertedPath) => boolean;
+  readonly alternatives: MatchAlternatives;
 }
 
 export interface ConvertedPath {
@@ -53,19 +65,32 @@ export function otherRouters(
   sources: readonly SourceObject[],
   converted: ReadonlySet<string>,
 ): readonly OtherRouter[] {
-  const mayRestrict = (reference: string): boolean => {
-    const found = sources.filter((source) => referenceTo(source) === reference);
-    return (
-      found.length === 0 ||
-      found.some(({ spec }) => Object.keys(spec).some((type) => !UNRESTRICTING.has(type)))
-    );
-  };
-  return [
+  return withGuardsOnly(sources, [
     ...[...cluster.Ingress.values()]
-      .filter((ingress) => !converted.has(keyOf(ingress)) && mayBeOfTraefik(ingress, cluster))
+      .filter((ingress) => !converted.has(keyOf(ingress)))
       .flatMap((ingress) => routersOfIngress(ingress, cluster)),
     ...sources.filter(({ kind }) => kind === 'IngressRoute').flatMap(routersOfIngressRoute),
-  ].map((router) => ({ ...router, guards: router.guards.filter(mayRestrict) }));
+  ]);
+}
+
+export function routersBesideIngressRoutes(workspace: Workspace): readonly OtherRouter[] {
+  const { cluster, sources } = workspace;
+  return withGuardsOnly(sources, [
+    ...[...cluster.Ingress.values()].flatMap((ingress) => routersOfIngress(ingress, cluster)),
+    ...[...cluster.HTTPRoute.values()].flatMap((route) => routersOfHttpRoute(route, workspace)),
+  ]);
+}
+
+function withGuardsOnly(
+  sources: readonly SourceObject[],
+  routers: readonly OtherRouter[],
+): readonly OtherRouter[] {
+  const byReference = Map.groupBy(sources, referenceTo);
+  const mayRestrict = (reference: string): boolean =>
+    byReference
+      .get(reference)
+      ?.some(({ spec }) => Object.keys(spec).some((type) => !UNRESTRICTING.has(type))) ?? true;
+  return routers.map((router) => ({ ...router, guards: router.guards.filter(mayRestrict) }));
 }
 
 /** A finding for each router that has had requests of the rule. It is `closed` if the rule lacks a restriction of that router. */
@@ -73,10 +98,9 @@ export function findLostRouters(rule: ConvertedPath, routers: readonly OtherRout
   const own = listOf(rule.ingress.metadata.annotations?.[MIDDLEWARES]);
   const ignored = ignoredPoliciesOf(rule.ingress);
   return routers
-    .filter(
-      ({ object, priority, mayMatch }) =>
-        priority >= rule.priority && !ignored.includes(object) && mayMatch(rule),
-    )
+    .filter(({ priority, alternatives }) => priority >= rule.priority && mayMatch(alternatives, rule))
+    .map(({ source, guards }) => ({ object: `${source.kind}/${keyOf(source)}`, guards }))
+    .filter(({ object }) => !ignored.includes(object))
     .map(({ object, guards }) => {
       const message = `is not converted with this class, and this Ingress takes its requests on ${rule.host || 'every host'}`;
       return guards.every((guard) => own.includes(guard))
@@ -93,10 +117,11 @@ function mayBeOfTraefik(ingress: Ingress, { IngressClass }: ClusterSnapshot): bo
   return controllerOfClass(controller ?? name) === TRAEFIK;
 }
 
-function routersOfIngress(ingress: Ingress, { Service }: ClusterSnapshot): readonly OtherRouter[] {
+function routersOfIngress(ingress: Ingress, cluster: ClusterSnapshot): readonly OtherRouter[] {
+  if (!mayBeOfTraefik(ingress, cluster)) return [];
   const { priority, hasOtherMatcher } = readRouter(ingress, []);
   const services = serviceNamesOf(ingress).flatMap(
-    (name) => Service.get(`${ingress.metadata.namespace}/${name}`) ?? [],
+    (name) => cluster.Service.get(`${ingress.metadata.namespace}/${name}`) ?? [],
   );
   const guards = [ingress, ...services]
     .flatMap(({ metadata }) => Object.entries(metadata.annotations ?? {}))
@@ -104,13 +129,57 @@ function routersOfIngress(ingress: Ingress, { Service }: ClusterSnapshot): reado
     .flatMap(([key, value]) => (key === MIDDLEWARES ? listOf(value) : [key]));
   return (ingress.spec.rules ?? []).flatMap(({ host = '', http }) =>
     (http?.paths ?? []).map(({ path, pathType }) => ({
-      object: `Ingress/${keyOf(ingress)}`,
+      source: ingress,
+      entryPoints: listOf(ingress.metadata.annotations?.[`${TRAEFIK_PREFIX}router.entrypoints`]),
       priority: priority ?? defaultPriorityOf(host, path, pathType === 'Exact'),
       guards,
-      mayMatch: (rule: ConvertedPath) =>
-        sharesHost(host, rule) && (hasOtherMatcher || sharesPath(path, pathType === 'Exact', rule)),
+      alternatives: [
+        conditionsOf(host, hasOtherMatcher ? '/' : path, !hasOtherMatcher && pathType === 'Exact'),
+      ],
     })),
   );
+}
+
+/** A pattern counts as every path, and a rule without Middlewares as open. */
+function routersOfHttpRoute(route: HttpRoute, workspace: Workspace): readonly OtherRouter[] {
+  const { metadata, spec } = route;
+  const listeners = (spec.parentRefs ?? []).flatMap<{ readonly hostname?: string }>(
+    ({ namespace = metadata.namespace, name }) => {
+      const gateway = workspace.cluster.Gateway.get(`${namespace}/${name}`);
+      if (!gateway) return [{ hostname: '' }];
+      return implementationOf(gateway, workspace) === 'Traefik' ? gateway.spec.listeners : [];
+    },
+  );
+  const hosts = [
+    ...new Set(listeners.flatMap(({ hostname = '' }) => hostsOn(hostname, spec.hostnames ?? []))),
+  ];
+  return spec.rules.flatMap(({ matches, filters = [] }, index) =>
+    matches.map((match) => ({
+      source: route,
+      entryPoints: [],
+      priority: priorityOf(match, hosts, spec.rules.length - index),
+      guards: filters.flatMap(({ extensionRef: ref }) =>
+        ref?.kind === 'Middleware' ? qualifiedName({ metadata: { ...metadata, name: ref.name } }) : [],
+      ),
+      alternatives: hosts.map((host) => {
+        const { type, value } = match.path;
+        const path = type === 'PathPrefix' ? value.replace(/(?<=.)\/$/, '') : type === 'Exact' ? value : '/';
+        const [, ...ofPath] = conditionsOf('*', path, type === 'Exact');
+        // Unlike Traefik's own wildcard, that of the Gateway API covers several labels.
+        const suffix = { ...EXACT_HOST, type: 'regex' as const, value: `${escapeRegex(host.slice(1))}$` };
+        return host.startsWith('*.') ? [suffix, ...ofPath] : conditionsOf(host, path, type === 'Exact');
+      }),
+    })),
+  );
+}
+
+const EXACT_HOST = { subject: 'host', type: 'exact', isNegated: false, title: '' } as const;
+
+function conditionsOf(host: string, path: string, isExact: boolean): readonly MatchCondition[] {
+  return [
+    { ...EXACT_HOST, value: host || '*' },
+    { ...EXACT_HOST, subject: 'path', type: isExact ? 'exact' : 'prefix', value: path || '/' },
+  ];
 }
 
 function routersOfIngressRoute(source: SourceObject): readonly OtherRouter[] {
@@ -127,45 +196,32 @@ function routersOfIngressRoute(source: SourceObject): readonly OtherRouter[] {
       .flatMap(recordsOf)
       .map(({ name, namespace = source.metadata.namespace }) => {
         const metadata = { name: String(name), namespace: String(namespace) };
-        return metadata.name.includes('@')
-          ? metadata.name
-          : (referenceTo({ ...source, kind: 'Middleware', metadata }) ?? '');
+        return metadata.name.includes('@') ? metadata.name : qualifiedName({ metadata });
       });
+    const parsed = parseTraefikMatch(text);
     return {
-      object: `IngressRoute/${keyOf(source)}`,
+      source,
+      entryPoints: [],
       priority: typeof priority === 'number' && priority !== 0 ? priority : text.length,
       guards: [...ofAll, ...references],
-      mayMatch: (rule) => mayMatchRule(text, rule),
+      alternatives: 'problem' in parsed ? [[]] : parsed.alternatives,
     };
   });
 }
 
-const MATCHER = /(!\s*)?\b(\w+)\(((?:`[^`]*`|"[^"]*"|[\s,])*)\)/g;
-const GROUP = /\(([^()]*)\)/;
-/** Stands for a matcher that no request of the rule satisfies. */
-const NEVER = '#';
-
-/** Evaluates an expression such as ``Host(`a.test`) && PathPrefix(`/admin`)``. */
-function mayMatchRule(expression: string, rule: ConvertedPath): boolean {
-  let rest = expression.replace(MATCHER, (_, negation: string | undefined, name: string, list: string) => {
-    const values = (list.match(/`[^`]*`|"[^"]*"/g) ?? []).map((value) => value.slice(1, -1));
-    return negation !== undefined || values.some((value) => maySatisfy(name, value, rule)) ? '' : NEVER;
-  });
-  if (/[^\s()&|#]/.test(rest)) return true;
-  const holds = (flat: string): boolean => flat.split('||').some((all) => !all.includes(NEVER));
-  while (GROUP.test(rest)) rest = rest.replace(GROUP, (_, flat: string) => (holds(flat) ? '' : NEVER));
-  return holds(rest);
-}
-
-function maySatisfy(matcher: string, value: string, rule: ConvertedPath): boolean {
-  // Traefik 2 has patterns in braces.
-  if (value.includes('{')) return true;
-  if (matcher === 'Host') return sharesHost(value.toLowerCase(), rule);
-  return matcher === 'Path' || matcher === 'PathPrefix' ? sharesPath(value, matcher === 'Path', rule) : true;
-}
-
-function sharesHost(host: string, rule: ConvertedPath): boolean {
-  return host === '' || rule.host === '' || intersectHostnames(host, rule.host) !== undefined;
+function mayMatch(alternatives: MatchAlternatives, rule: ConvertedPath): boolean {
+  const maySatisfy = ({ subject, type, value, isNegated }: MatchCondition): boolean => {
+    // Braces may be a placeholder.
+    if (isNegated || type === 'regex' || value.includes('{')) return true;
+    if (subject === 'path') return sharesPath(value, type === 'exact', rule);
+    return (
+      subject !== 'host' ||
+      value === '*' ||
+      rule.host === '' ||
+      intersectHostnames(value, rule.host) !== undefined
+    );
+  };
+  return alternatives.some((conditions) => conditions.every(maySatisfy));
 }
 
 function sharesPath(other: string, isExact: boolean, { path: { type, value } }: ConvertedPath): boolean {

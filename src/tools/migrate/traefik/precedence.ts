@@ -250,7 +250,7 @@ function staysAhead(winner: Entry, taker: Entry): boolean {
 }
 
 /** The order of this gateway. Different patterns of one length count as a tie. */
-function precedes(a: Match, b: Match): boolean {
+export function precedes(a: Match, b: Match): boolean {
   const [first, second] = [rankOf(a), rankOf(b)];
   const isDecidedByPath = first.slice(0, 3).join() !== second.slice(0, 3).join();
   if (!isDecidedByPath && isPattern(a) && a.path.value !== b.path.value) return a.path.value < b.path.value;
@@ -271,7 +271,7 @@ function rankOf(match: Match): readonly number[] {
   ];
 }
 
-function isPattern({ path }: Match): boolean {
+export function isPattern({ path }: Match): boolean {
   return path.type === 'RegularExpression' && textPrefixOf(path.value) === undefined;
 }
 

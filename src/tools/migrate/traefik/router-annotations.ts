@@ -4,6 +4,7 @@ import { TRAEFIK_PREFIX } from '../../../control-plane/apis/ingress/foreign-anno
 import type { Ingress } from '../../../control-plane/apis/ingress/ingress.js';
 import { unappliedAnnotations } from '../../../control-plane/ingress/annotations/unapplied-annotations.js';
 import type { SourceObject } from '../conversion.js';
+import { qualifiedName } from './references.js';
 
 export const MIDDLEWARES = `${TRAEFIK_PREFIX}router.middlewares`;
 
@@ -66,8 +67,6 @@ export function listOf(value = ''): readonly string[] {
   return value.split(',').flatMap((item) => item.trim() || []);
 }
 
-export function referenceTo({ kind, metadata: { namespace, name } }: SourceObject): string | undefined {
-  return kind === 'Middleware'
-    ? `${`${namespace}-${name}`.replace(/[^a-z\d]+/gi, '-')}@kubernetescrd`
-    : undefined;
+export function referenceTo(source: SourceObject): string | undefined {
+  return source.kind === 'Middleware' ? qualifiedName(source) : undefined;
 }

@@ -28,6 +28,7 @@ describe("the parser of Traefik's matches", () => {
     ['Query(`a=1`, `b=`)', 'v2: a exact 1 & b regex ^(?:.*)$'],
     ['PathPrefix(`/a.b/{id:[0-9]{2}}/{x}`)', 'v2: path regex ^/a\\.b/(?:[0-9]{2})/(?:[^/]+)'],
     ['HostRegexp(`{name}.test`)', 'v2: host regex (?i)^(?:[^.]+)\\.test$'],
+    ['Path(`/{a}`) && PathRegexp(`b`)', 'v3: path exact /{a} & path regex b'],
     ['ALPN(`h2`) || Header(`A`)', 'v3: unknown exact ALPN | unknown exact Header'],
     ['', 'needs a matcher at position 1'],
     ['Host(`a`) & Path(`/`)', 'needs && or || at position 11'],

@@ -1,0 +1,74 @@
+/** Traefik selects among the certificates of all routes and of the default TLSStore, so each listener lists them all. */
+
+import { GATEWAY_GROUP } from '../../../../control-plane/apis/groups.js';
+import { Conversion, type Fields, type NamespacedObject, type Workspace } from '../../conversion.js';
+import { SpecReader } from '../../spec-reader.js';
+import { isOfTraefik } from '../references.js';
+import { checkTlsOption, type Router } from './routers.js';
+
+export interface Termination {
+  /** The `tls` of a listener. */
+  readonly tls: Fields;
+  /** The TLSOptions named `default` that cannot be converted. */
+  readonly blockers: Conversion['blockers'];
+}
+
+const MAX_CERTIFICATES = 64;
+
+export function convertTermination(
+  routers: readonly Router[],
+  gateway: NamespacedObject,
+  workspace: Workspace,
+): Termination {
+  const { namespace: own, name } = gateway.metadata;
+  const conversion = new Conversion(workspace, { namespace: own, routeKind: 'HTTPRoute' });
+  const defaults = (kind: string) =>
+    workspace.sources.filter(
+      (one) => isOfTraefik(one) && one.kind === kind && one.metadata.name === 'default',
+    );
+  for (const option of defaults('TLSOption')) SpecReader.read(option, conversion, checkTlsOption);
+  // A client whose server name matches no certificate gets the first.
+  const secrets = new Set(
+    defaults('TLSStore').flatMap((store) => SpecReader.read(store, conversion, secretsOf)),
+  );
+  for (const { source, tls } of routers) {
+    if (tls?.isPassthrough !== false) continue;
+    if (tls.secretName) secrets.add(`${source.metadata.namespace}/${tls.secretName}`);
+    else if (tls.resolver)
+      workspace.report(
+        gateway,
+        `has no certificates from the resolver ${tls.resolver}: issue them with cert-manager, and add them to certificateRefs`,
+        true,
+      );
+  }
+  if (secrets.size === 0) {
+    secrets.add(`${own}/${name}`);
+    workspace.report(gateway, `has no certificate in the input: create the Secret ${own}/${name}`, true);
+  }
+  const omitted = [...secrets].slice(MAX_CERTIFICATES);
+  if (omitted.length > 0)
+    workspace.report(
+      gateway,
+      `has room for ${String(MAX_CERTIFICATES)} certificates: combine the names of ${omitted.join(', ')} with others`,
+      true,
+    );
+  const certificateRefs = [...secrets].slice(0, MAX_CERTIFICATES).map((key) => {
+    const [namespace = '', secret = ''] = key.split('/');
+    workspace.grant(
+      gateway,
+      { group: GATEWAY_GROUP, kind: 'Gateway', namespace: own },
+      { kind: 'Secret', namespace, name: secret },
+    );
+    return { name: secret, namespace: namespace === own ? undefined : namespace };
+  });
+  return { tls: { certificateRefs }, blockers: conversion.blockers };
+}
+
+function secretsOf(store: SpecReader): readonly string[] {
+  return [store.restricts(false).section('defaultCertificate'), ...store.children('certificates')].flatMap(
+    (one) => {
+      const name = one.text('secretName');
+      return name === undefined ? [] : `${store.source.metadata.namespace}/${name}`;
+    },
+  );
+}

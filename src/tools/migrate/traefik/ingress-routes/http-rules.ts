@@ -1,0 +1,278 @@
+/**
+ * Converts the HTTP routers of one listener to rules. Traefik tries all routers of an entry point, and the gateway only the
+ * rules of one hostname. So each hostname gets every alternative that can match it, and the rest get a route without one.
+ */
+
+import { Conversion, describe, type NamespacedObject, policyProblemOf } from '../../conversion.js';
+import { closedBy, type ConvertedRule, convertSteps, type RuleListener } from '../../convert-rule.js';
+import type { Match } from '../precedence.js';
+import { type Candidate, covers, inOrder, mayOverlap } from './order.js';
+import type { Router } from './routers.js';
+import { type Selector, toSelector } from './selector.js';
+
+export interface HttpRouter extends Router {
+  /** Set for an Ingress or HTTPRoute of the same Traefik, which is not converted with the IngressRoutes. */
+  readonly foreign?: 'restricted' | 'open';
+}
+
+export interface HostRule {
+  readonly source: NamespacedObject;
+  /** `''` stands for the hosts that no rule names. */
+  readonly hostname: string;
+  readonly converted: ConvertedRule;
+}
+
+interface Alternative extends Selector {
+  readonly router: HttpRouter;
+}
+
+interface Entry extends Candidate {
+  readonly router: HttpRouter;
+  readonly clients: readonly string[] | undefined;
+  readonly hostname: string | undefined;
+  readonly isSegmentPrefix?: boolean;
+  /** Responds with 404 in place of the router. */
+  readonly isFallback?: boolean;
+}
+
+/** A negated class other than that of a segment. */
+const EXCLUDING_CLASS = /\[\^(?!\/\])/;
+
+export function convertHttpRouters(
+  routers: readonly HttpRouter[],
+  listener: RuleListener,
+): readonly HostRule[] {
+  const alternatives = routers.flatMap(alternativesOf).sort(byPriority);
+  const rankOf = new Map(alternatives.map((one, rank) => [one, rank]));
+  const named = Map.groupBy(alternatives, ({ hostname = '' }) => hostname);
+  const unnamed = named.get('') ?? [];
+  const convert = ruleConverter(listener);
+  return [...named].flatMap(([hostname, own]) => {
+    const others = hostname === '' ? [] : unnamed.filter(({ hasHost }) => hasHost(hostname));
+    const all = [...own, ...others]
+      .sort((a, b) => (rankOf.get(a) ?? 0) - (rankOf.get(b) ?? 0))
+      .map((one) => (hostname === '' ? withHostHeader(one) : one));
+    const entries = withFallback(reachable(all, hostname).flatMap((one) => withSegmentPrefix(one, convert)));
+    const { matches, takers } = inOrder(entries);
+    // As a pattern, a prefix of segments would only repeat the next entry.
+    const placed = [...matches].filter(
+      ([entry, match]) => entry.isSegmentPrefix !== true || match === entry.match,
+    );
+    return placed.map(([entry, match]) => {
+      const { source, path, conversion } = entry.router;
+      const reason = takers.has(entry)
+        ? 'would take requests from a route with a higher priority: shorten the patterns of its host'
+        : sharingProblem(entry, entries);
+      if (reason === undefined) return { source, hostname, converted: convert(entry, match) };
+      conversion.workspace.report(source, `${path} ${reason}`, true);
+      return { source, hostname, converted: closedBy(convert(entry, match), source) };
+    });
+  });
+}
+
+/** Alternatives that differ only in their `ClientIP` are joined. */
+function alternativesOf(router: HttpRouter): readonly Alternative[] {
+  const { source, path, conversion, tls } = router;
+  const selectors = router.alternatives.flatMap(
+    (conditions) =>
+      toSelector(conditions, (problem) => {
+        if (!router.foreign) conversion.close(source, `${path}.match ${problem}`);
+      }) ?? [],
+  );
+  const groups = Map.groupBy(selectors, ({ hostname, hostPattern, match, clients }) =>
+    JSON.stringify([hostname, hostPattern, match, clients === undefined]),
+  );
+  const alternatives = [...groups.values()].flatMap((group) =>
+    group.slice(0, 1).map((first) => ({
+      ...first,
+      router,
+      clients: first.clients && group.flatMap(({ clients = [] }) => clients),
+    })),
+  );
+  if (alternatives.length === 0 && !router.foreign)
+    conversion.workspace.report(source, `${path} matches no request`);
+  if (alternatives.some(({ clients }) => clients))
+    conversion.workspace.report(
+      source,
+      `${path}.match has a ClientIP, which becomes an ipACL: other clients get 403`,
+    );
+  if (tls?.hasClosingOption !== true) return alternatives;
+  // The handshake precedes every router, so a TLSOption restricts all requests for its hosts.
+  const ofHosts = router.alternatives
+    .map((conditions) => conditions.filter(({ subject, isNegated }) => subject === 'host' && !isNegated))
+    .filter(({ length }) => length > 0);
+  return [
+    ...alternativesOf({ ...router, tls: undefined, priority: Infinity, alternatives: ofHosts }),
+    ...alternatives,
+  ];
+}
+
+/** Traefik's order among equal priorities is undefined, so the router that seems to restrict more comes first. */
+function byPriority(a: Alternative, b: Alternative): number {
+  const [first, second] = [a.router, b.router];
+  if (first === second) return Number(a.clients !== undefined) - Number(b.clients !== undefined);
+  if (first.priority !== second.priority) return first.priority > second.priority ? -1 : 1;
+  return (
+    second.conversion.blockers.size - first.conversion.blockers.size ||
+    second.middlewares.length - first.middlewares.length ||
+    titleOf(first).localeCompare(titleOf(second), 'en')
+  );
+}
+
+function titleOf({ source, path }: Router): string {
+  return `${path} of ${describe(source)}`;
+}
+
+function withHostHeader(alternative: Alternative): Entry {
+  const { match, hostPattern: value } = alternative;
+  if (value === undefined) return alternative;
+  const headers = [{ type: 'RegularExpression' as const, name: 'Host', value }, ...(match.headers ?? [])];
+  return { ...alternative, match: { ...match, headers } };
+}
+
+/** Leaves out the entries that get no request, and reports those that get other requests than in Traefik. */
+function reachable(all: readonly Entry[], hostname: string): readonly Entry[] {
+  const host = hostname || 'other hosts';
+  const kept: Entry[] = [];
+  const needed = new Set<Entry>();
+  for (const entry of all) {
+    const { router } = entry;
+    const hider = kept.find((higher) => higher.router.foreign !== 'open' && covers(higher, entry));
+    if (!router.foreign) {
+      const rivals = kept
+        .slice(0, hider && kept.indexOf(hider) + 1)
+        .filter((higher) => higher.router !== router && mayOverlap(higher, entry));
+      for (const higher of rivals) reportOverlap(higher, router, host);
+      for (const higher of rivals.filter((one) => one.router.foreign === 'restricted')) needed.add(higher);
+      if (hider && (entry.hostname ?? '') === hostname) reportHidden(router, hider.router, host);
+    }
+    if (!hider) kept.push(entry);
+  }
+  return kept.filter((entry) => !entry.router.foreign || needed.has(entry));
+}
+
+function reportHidden(router: Router, hider: Router, host: string): void {
+  if (hider === router) return;
+  const { source, path, conversion } = router;
+  const isClosed = hider.conversion.blockers.size > 0;
+  const fix = isClosed ? ' and is closed: fix that first' : '';
+  conversion.workspace.report(
+    source,
+    `${path} loses requests on ${host} to ${titleOf(hider)}, which comes first${fix}`,
+    isClosed,
+  );
+}
+
+function reportOverlap({ router: higher, clients }: Entry, lower: Router, host: string): void {
+  const { workspace } = lower.conversion;
+  if (higher.foreign === 'restricted')
+    workspace.report(
+      higher.source,
+      `may restrict requests that ${describe(lower.source)} would get on ${host}, so they are closed: add its converted rules to the new Gateway, and delete the closed ones`,
+      true,
+    );
+  else if (higher.foreign)
+    workspace.report(
+      lower.source,
+      `${lower.path} takes requests that Traefik sends to ${describe(higher.source)}`,
+    );
+  else if (clients)
+    workspace.report(
+      higher.source,
+      `${higher.path}.match has a ClientIP, so other clients get 403 instead of ${titleOf(lower)}: join both in a policy with authentication.satisfy, or use two hostnames`,
+      true,
+    );
+  else if (higher.priority === lower.priority)
+    workspace.report(
+      lower.source,
+      `${lower.path} now always loses to ${titleOf(higher)}, which has the same priority`,
+    );
+}
+
+/** Only a prefix of whole segments can be replaced by a URLRewrite filter, which keeps the escapes of the path. */
+function withSegmentPrefix(entry: Entry, convert: RuleConverter): readonly Entry[] {
+  const { type, start } = entry.paths;
+  if (type !== 'prefix' || /[/.]$/.test(start) || entry.router.middlewares.length === 0) return [entry];
+  const match: Match = { ...entry.match, path: { type: 'PathPrefix', value: start } };
+  const replacesPrefix = JSON.stringify(convert(entry, match).rule).includes('"ReplacePrefixMatch"');
+  return replacesPrefix ? [{ ...entry, match, isSegmentPrefix: true }, entry] : [entry];
+}
+
+/**
+ * Traefik matches the normalized path, so `//admin` does not evade `!PathPrefix("/admin")`. The gateway also checks the
+ * normalized path, but refuses the request only if that path has a rule without a backend.
+ */
+function withFallback(entries: readonly Entry[]): readonly Entry[] {
+  const excluding = entries.find(
+    ({ paths }) => paths.pattern.includes('(?!') || EXCLUDING_CLASS.test(paths.pattern),
+  );
+  const everything = toSelector([], () => undefined);
+  if (!excluding || !everything || entries.some((entry) => covers(entry, everything))) return entries;
+  return [...entries, { ...everything, router: excluding.router, isFallback: true }];
+}
+
+/** On the shared address, one namespace owns a hostname, and its rules would get the requests of the others. */
+function sharingProblem(entry: Entry, all: readonly Entry[]): string | undefined {
+  const { source, conversion } = entry.router;
+  if (conversion.workspace.settings.sharesHosts) return undefined;
+  const rival = all
+    .slice(0, all.indexOf(entry))
+    .find(
+      (one) => one.router.source.metadata.namespace !== source.metadata.namespace && mayOverlap(one, entry),
+    );
+  return (
+    rival &&
+    `shares a host with ${describe(rival.router.source)}: use the class trickster-dedicated, or set cross_namespace_paths in the configuration file`
+  );
+}
+
+type RuleConverter = (entry: Entry, match: Match) => ConvertedRule;
+
+/** A router without a host has the same rule on many hostnames, so each rule is converted once. */
+function ruleConverter(listener: RuleListener): RuleConverter {
+  const known = new Map<string, ConvertedRule>();
+  return (entry, match) => {
+    const key = JSON.stringify([
+      titleOf(entry.router),
+      entry.router.source.apiVersion,
+      entry.clients,
+      entry.isFallback,
+      match,
+    ]);
+    const converted = known.get(key) ?? convertEntry(entry, match, listener);
+    known.set(key, converted);
+    return converted;
+  };
+}
+
+function convertEntry(
+  { router, clients, isFallback }: Entry,
+  match: Match,
+  listener: RuleListener,
+): ConvertedRule {
+  const matches = [match];
+  if (isFallback === true)
+    return { rule: { matches }, policies: [{ answer: { status: 404 } }], guards: [], isClosed: false };
+  const { source, path, middlewares, backends, conversion: common } = router;
+  const conversion = new Conversion(common.workspace, common.target);
+  for (const blocker of common.blockers) conversion.blockers.add(blocker);
+  if (clients) {
+    const list = { ipACL: { allow: clients, default: 'deny', source: 'peer' } };
+    const problem = policyProblemOf(list);
+    if (problem === undefined) conversion.addPolicy(list);
+    else conversion.close(source, `${path}.match has an invalid ClientIP: ${problem}`);
+  }
+  for (const policy of common.policies) conversion.addPolicy(policy);
+  const converted = convertSteps(
+    { matches },
+    { route: source, path, conversion },
+    {
+      listener,
+      middlewares,
+      matches,
+      settings: { ...backends },
+      inherited: [],
+    },
+  );
+  return { ...converted, counters: path };
+}

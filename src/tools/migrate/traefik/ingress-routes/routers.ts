@@ -1,0 +1,168 @@
+/** Reads each route of an IngressRoute, IngressRouteTCP or IngressRouteUDP as one of Traefik's routers. */
+
+import {
+  type MatchAlternatives,
+  type MatchSyntax,
+  parseTraefikMatch,
+} from '../../../../shared/formats/http/traefik-match.js';
+import { recordsOf } from '../../../../shared/util/is-record.js';
+import { Conversion, type NamespacedObject, type SourceObject, type Workspace } from '../../conversion.js';
+import { SpecReader } from '../../spec-reader.js';
+import { followLink, isOfTraefik } from '../references.js';
+import { type Backends, convertServices } from './services.js';
+
+export interface Router {
+  readonly source: NamespacedObject;
+  /** Such as `spec.routes[0]`. */
+  readonly path: string;
+  /** Empty for all of them. */
+  readonly entryPoints: readonly string[];
+  readonly tls: RouterTls | undefined;
+  /** The highest wins. */
+  readonly priority: number;
+  readonly alternatives: MatchAlternatives;
+  readonly middlewares: readonly SourceObject[];
+  readonly backends: Backends;
+  /** What its backends need, and the objects that close it. */
+  readonly conversion: Conversion;
+}
+
+interface RouterTls {
+  readonly secretName: string | undefined;
+  readonly resolver: string | undefined;
+  readonly isPassthrough: boolean;
+  /** Names a TLSOption that may refuse handshakes. Undefined if the TLSOption `default` applies. */
+  readonly hasClosingOption: boolean | undefined;
+}
+
+/** Where Traefik serves its own dashboard. */
+const INTERNAL_ENTRY_POINT = 'traefik';
+const EVERY_REQUEST: MatchAlternatives = [[]];
+
+export function isIngressRoute(source: SourceObject): boolean {
+  return isOfTraefik(source) && /^IngressRoute(?:TCP|UDP)?$/.test(source.kind);
+}
+
+export function readRouters(source: SourceObject, workspace: Workspace): readonly Router[] {
+  const { namespace } = source.metadata;
+  const isHttp = source.kind === 'IngressRoute';
+  const streamKind = source.spec['tls']
+    ? 'TLSRoute'
+    : source.kind === 'IngressRouteTCP'
+      ? 'TCPRoute'
+      : 'UDPRoute';
+  const target = { namespace, routeKind: isHttp ? 'HTTPRoute' : streamKind };
+  const common = new Conversion(workspace, target);
+  const head = SpecReader.read(source, common, readHead);
+  if (!head) return [];
+  const routes = recordsOf(source.spec['routes']);
+  const lastWithMatch = new Map(routes.map(({ match }, index) => [match, index]));
+  return routes.map((fields, index) => {
+    const path = `spec.routes[${String(index)}]`;
+    const conversion = new Conversion(workspace, target);
+    for (const blocker of common.blockers) conversion.blockers.add(blocker);
+    if (lastWithMatch.get(fields['match']) !== index)
+      conversion.close(
+        source,
+        `${path} has the match of a later route, which replaces it in Traefik: delete one`,
+      );
+    const route = SpecReader.read({ ...source, spec: fields }, conversion, readRoute, path);
+    return { source, path, conversion, ...head, ...route };
+  });
+}
+
+/** Returns undefined if no listener gets the routes. */
+function readHead(spec: SpecReader): Pick<Router, 'entryPoints' | 'tls'> | undefined {
+  spec.skip('ingressClassName');
+  const routes = spec.children('routes');
+  for (const route of routes) route.skipAll();
+  if (routes.length === 0) spec.differs('', 'has no routes');
+  const named = spec.texts('entryPoints');
+  const entryPoints = named.filter((name) => name !== INTERNAL_ENTRY_POINT);
+  if (named.length > 0 && entryPoints.length === 0) {
+    spec.skipAll();
+    spec.differs('entryPoints', "has only Traefik's internal entry point, so the routes are not converted");
+    return undefined;
+  }
+  const parents = spec.children('parentRefs').map((link) => followLink(link, 'IngressRoute'));
+  if (parents.length > 0) {
+    spec.reject('parentRefs', "is not converted: join the parents' matches and Middlewares with each route");
+    // A parent has no services, so it is closed, and its match covers every request of these routes.
+    if (!parents.includes(undefined)) {
+      spec.skipAll();
+      return undefined;
+    }
+  }
+  const tls = spec.child('tls');
+  return { entryPoints, tls: tls && readTls(tls) };
+}
+
+function readTls(tls: SpecReader): RouterTls {
+  // Traefik has only the store `default`, and the domains are those to request from the resolver.
+  tls.skip('store', 'domains');
+  const isPassthrough = tls.flag('passthrough');
+  const link = tls.child('options');
+  const isDefault = !link || isPassthrough || ['', 'default'].includes(link.text('name') ?? '');
+  if (isDefault) link?.skipAll();
+  const option = isDefault ? undefined : followLink(link, 'TLSOption');
+  if (option) SpecReader.read(option, tls.conversion, checkTlsOption);
+  return {
+    secretName: tls.text('secretName'),
+    resolver: tls.text('certResolver'),
+    isPassthrough,
+    hasClosingOption: isDefault ? undefined : !option || tls.conversion.blockers.has(option),
+  };
+}
+
+/** All hosts of a listener share its handshake, so an option that refuses more clients than the default is rejected. */
+export function checkTlsOption(spec: SpecReader): void {
+  spec.drop('maxVersion', 'cipherSuites', 'curvePreferences', 'sniStrict', 'alpnProtocols');
+  spec.skip('preferServerCipherSuites', 'disableSessionTickets');
+  if (spec.text('minVersion') === 'VersionTLS13')
+    spec.differs(
+      'minVersion',
+      "is not converted: set trickstercache.org/min-version in the listener's tls.options",
+    );
+  const clientAuth = spec.child('clientAuth');
+  if (clientAuth?.text('clientAuthType') === 'NoClientCert') clientAuth.skipAll();
+  else clientAuth?.reject('', 'is not converted: serve its hosts on a Gateway with spec.tls.frontend');
+}
+
+function readRoute(
+  route: SpecReader,
+): Pick<Router, 'priority' | 'alternatives' | 'middlewares' | 'backends'> {
+  const { kind } = route.source;
+  route.skip('observability');
+  if ((route.text('kind') ?? 'Rule') !== 'Rule') route.reject('kind', 'must be Rule');
+  const match = route.text('match') ?? '';
+  const priority = route.number('priority') ?? 0;
+  const isCatchAll = kind === 'IngressRouteTCP' && /^\s*HostSNI\(.\*.\)\s*$/i.test(match);
+  const middlewareKind = kind === 'IngressRoute' ? 'Middleware' : 'MiddlewareTCP';
+  return {
+    priority: priority === 0 ? (isCatchAll ? -1 : Buffer.byteLength(match)) : priority,
+    alternatives: kind === 'IngressRouteUDP' ? EVERY_REQUEST : alternativesOf(route, match),
+    middlewares: route.children('middlewares').flatMap((link) => followLink(link, middlewareKind) ?? []),
+    backends: convertServices(route),
+  };
+}
+
+function alternativesOf(route: SpecReader, match: string): MatchAlternatives {
+  const given = route.text('syntax');
+  const isOfVersion2 = route.source.apiVersion.startsWith('traefik.containo.us/');
+  const syntax: MatchSyntax | undefined = isOfVersion2
+    ? 'v2'
+    : given === 'v2' || given === 'v3'
+      ? given
+      : undefined;
+  const parsed = parseTraefikMatch(match, syntax);
+  if ('problem' in parsed) {
+    route.reject('match', `${parsed.problem}, so it may match every request: correct it`);
+    return EVERY_REQUEST;
+  }
+  if (syntax === undefined && parsed.syntax === 'v2')
+    route.differs(
+      'match',
+      'is read in the syntax of version 2: if Traefik 3 does not serve it, delete the route',
+    );
+  return parsed.alternatives;
+}

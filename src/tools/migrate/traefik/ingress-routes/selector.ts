@@ -1,0 +1,236 @@
+/**
+ * Expresses one alternative of Traefik's match as a match of an HTTPRoute. A condition that cannot be expressed is left out
+ * and reported, so that the selector covers every request that the alternative might match.
+ */
+
+import { GATEWAY_GROUP } from '../../../../control-plane/apis/groups.js';
+import { textPrefixPattern } from '../../../../shared/formats/http/text-prefix.js';
+import type { MatchCondition } from '../../../../shared/formats/http/traefik-match.js';
+import {
+  checkRe2Syntax,
+  compileWholeText,
+  type WholeTextRegex,
+} from '../../../../shared/formats/regex/metered-regex.js';
+import { MAX_PATTERN_SIZE, rejectHugePattern } from '../../../../shared/formats/regex/pattern-size.js';
+import { compact, type Fields, nonEmpty, problemOf } from '../../conversion.js';
+import { escapeRegex, literalStartOf, replaceEndAnchors, toWholeText } from '../../regex-snippets.js';
+import type { Match } from '../precedence.js';
+
+export interface Selector {
+  /** Set if it has only this host. */
+  readonly hostname: string | undefined;
+  /** Otherwise, the pattern of its `Host` headers. Undefined for every host. */
+  readonly hostPattern: string | undefined;
+  readonly hasHost: (hostname: string) => boolean;
+  /** Without the host. */
+  readonly match: Match;
+  readonly paths: Paths;
+  /** The networks of a `ClientIP` matcher. */
+  readonly clients: readonly string[] | undefined;
+}
+
+export interface Paths {
+  readonly type: 'exact' | 'prefix' | 'regex';
+  /** All paths start with this text. */
+  readonly start: string;
+  /** Matches exactly these paths, as a whole. */
+  readonly pattern: string;
+  readonly has: (path: string) => boolean;
+}
+
+const MAX_PATTERN_LENGTH = 1024;
+const HOSTNAME = /^(?![\d.]+$)(?=.{1,253}$)[a-z\d](?:[a-z\d-]*[a-z\d])?(?:\.[a-z\d](?:[a-z\d-]*[a-z\d])?)*$/;
+/** Requests have these characters escaped, and never have these segments. */
+const IRREGULAR_PATH = /[^\w/.~!$&'()*+,;=:@-]|(?<=\/)(?:\/|\.\.?\/)/;
+const PORT = String.raw`(?::\d*)?`;
+
+export function isHostname(text: string): boolean {
+  return HOSTNAME.test(text);
+}
+
+/** Returns undefined if no request meets all conditions. */
+export function toSelector(
+  all: readonly MatchCondition[],
+  reject: (problem: string) => void,
+): Selector | undefined {
+  const conditions = all.flatMap((condition) => {
+    const problem = problemWith(condition, all);
+    if (problem === undefined) return [condition];
+    reject(`has ${condition.isNegated ? 'a negated ' : ''}${condition.title}, which ${problem}`);
+    return widened(condition);
+  });
+  const about = (subject: MatchCondition['subject']): readonly MatchCondition[] =>
+    conditions.filter((one) => one.subject === subject);
+  const [hosts, paths] = [hostsOf(about('host'), reject), pathsOf(about('path'), reject)];
+  const [method, otherMethod] = new Set(about('method').map(({ value }) => value));
+  if (!hosts || !paths || otherMethod !== undefined) return undefined;
+  const valueMatches = (subject: 'header' | 'query'): readonly Fields[] | undefined =>
+    nonEmpty(about(subject).map(valueMatchOf));
+  const match = {
+    path: pathMatchOf(paths),
+    ...compact({ method, headers: valueMatches('header'), queryParams: valueMatches('query') }),
+  };
+  return { ...hosts, match, paths, clients: nonEmpty(about('clientIP').map(({ value }) => value)) };
+}
+
+/** Returns undefined if the gateway would refuse the pattern. */
+export function compileUsable(pattern: string): WholeTextRegex | undefined {
+  try {
+    rejectHugePattern(pattern);
+    const regex = pattern.length > MAX_PATTERN_LENGTH ? undefined : compileWholeText(pattern);
+    return regex && regex.size <= MAX_PATTERN_SIZE ? regex : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** The rest of a sentence that names the fix. */
+function problemWith(condition: MatchCondition, all: readonly MatchCondition[]): string | undefined {
+  const { subject, type, value, isNegated } = condition;
+  if (/\{\{|\$\{\w/.test(value)) return 'has a placeholder: render the files first';
+  if (subject === 'unknown' || subject === 'serverName') return 'is unknown or has wrong values: correct it';
+  if (type === 'regex' && !isRe2(value)) return 'has a pattern that is invalid or too large: correct it';
+  if (subject === 'host') return /[^!-~]/.test(value) ? 'has a space or is not ASCII: correct it' : undefined;
+  if (subject === 'path') return pathProblem(condition);
+  return isNegated
+    ? 'an HTTPRoute cannot express: give those requests a route with a higher priority'
+    : fieldProblem(condition, all);
+}
+
+function pathProblem({ type, value }: MatchCondition): string | undefined {
+  const isRegular =
+    type === 'regex'
+      ? !/[^!-~]/.test(value)
+      : value.startsWith('/') && !IRREGULAR_PATH.test(type === 'exact' ? value.replace(/\.$/, './') : value);
+  return isRegular ? undefined : 'is not a normalized path without escapes: write its rule by hand';
+}
+
+function fieldProblem(condition: MatchCondition, all: readonly MatchCondition[]): string | undefined {
+  const { subject, name = '', value } = condition;
+  const first = all.find(
+    (one) => one.subject === subject && (one.name ?? '').toLowerCase() === name.toLowerCase(),
+  );
+  if (subject !== 'method' && first !== condition) return 'repeats an earlier matcher: join them';
+  if (subject === 'clientIP') return undefined;
+  // Traefik replaces these headers before it matches, whereas an HTTPRoute would see the client's.
+  if (subject === 'header' && /^(?:host$|x-real-ip$|x-forwarded-)/i.test(name))
+    return 'reads a header that Traefik sets: use Host, ClientIP or an ipAllowList';
+  const field = subject === 'header' ? 'headers' : 'queryParams';
+  const match = subject === 'method' ? { method: value } : { [field]: [valueMatchOf(condition)] };
+  const problem = problemOf('HTTPRoute', `${GATEWAY_GROUP}/v1`, { rules: [{ matches: [match] }] });
+  return problem && `an HTTPRoute cannot express, because ${problem}`;
+}
+
+function isRe2(pattern: string): boolean {
+  // An open `\Q` would quote what is appended to the pattern.
+  if (pattern.includes('\\Q') || !compileUsable(toWholeText(pattern, '(?s:.*)'))) return false;
+  try {
+    checkRe2Syntax(pattern);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** Keeps the regular start of a path. */
+function widened(condition: MatchCondition): readonly MatchCondition[] {
+  const { subject, type, value, isNegated } = condition;
+  if (subject !== 'path' || type === 'regex' || isNegated || !value.startsWith('/')) return [];
+  return [{ ...condition, type: 'prefix', value: /^(?:\/[\w-]+)+/.exec(value)?.[0] ?? '/' }];
+}
+
+function valueMatchOf({ subject, type, name, value }: MatchCondition): Fields {
+  if (type === 'exact' && value !== '') return { type: 'Exact', name, value };
+  // A decoded query parameter may contain a line break.
+  const pattern = type === 'exact' ? '^$' : toWholeText(value, subject === 'query' ? '(?s:.*)' : undefined);
+  return { type: 'RegularExpression', name, value: pattern };
+}
+
+/** One pattern for the texts that meet all conditions. If that is too large, it stands for every text. */
+function joined(
+  conditions: readonly MatchCondition[],
+  patternOf: (condition: MatchCondition) => string,
+  reject: (problem: string) => void,
+): { readonly pattern: string; readonly regex: WholeTextRegex } {
+  const last = conditions.findLast(({ isNegated }) => !isNegated);
+  const lookaheads = conditions
+    .filter((one) => one !== last)
+    .map((one) => `(?${one.isNegated ? '!' : '='}${patternOf(one)}$)`.replace(/(?<!\\)\.\*\$\)$/, ')'));
+  const pattern = [...lookaheads, last ? patternOf(last) : '.*'].join('');
+  const regex = compileUsable(pattern);
+  if (regex) return { pattern, regex };
+  reject(`is too large for one pattern from ${conditions[0]?.title ?? ''} on: split it`);
+  return { pattern: '.*', regex: compileWholeText('.*') };
+}
+
+function hostsOf(
+  all: readonly MatchCondition[],
+  reject: (problem: string) => void,
+): Pick<Selector, 'hostname' | 'hostPattern' | 'hasHost'> | undefined {
+  const conditions = all.filter(
+    ({ value, isNegated }) => isNegated || !/^(?:\*|\^?\.[*+]\$?|\(\?i\)\^\(\?:\.[*+]\)\$)$/.test(value),
+  );
+  if (conditions.length === 0) return { hostname: undefined, hostPattern: undefined, hasHost: () => true };
+  const hostname = conditions.find(
+    (one) => one.type === 'exact' && !one.isNegated && isHostname(one.value),
+  )?.value;
+  const only = { hostname, hostPattern: undefined, hasHost: (other: string) => other === hostname };
+  if (hostname !== undefined && conditions.length === 1) return only;
+  const { pattern, regex } = joined(conditions, hostPatternOf, reject);
+  if (hostname !== undefined) return regex.test(hostname) ? only : undefined;
+  return { hostname, hostPattern: pattern, hasHost: (other) => regex.test(other) };
+}
+
+/** Traefik compares the host in lower case and without its port. Its wildcard stands for one label. */
+function hostPatternOf({ type, value }: MatchCondition): string {
+  if (type === 'exact') {
+    const name = value.includes(':') ? `[${value}]` : value;
+    return value === '*' ? '.*' : `(?i:${escapeRegex(name).replace(/^\\\*/, '[^.]*')})\\.?${PORT}`;
+  }
+  const withPort = replaceEndAnchors(value, `${PORT}$`);
+  return `(?i:${toWholeText(withPort)})`;
+}
+
+function pathsOf(all: readonly MatchCondition[], reject: (problem: string) => void): Paths | undefined {
+  const literals = all.filter(({ type, isNegated }) => type !== 'regex' && !isNegated);
+  const longest =
+    literals.find(({ type }) => type === 'exact') ??
+    literals.toSorted((a, b) => b.value.length - a.value.length)[0];
+  const start = longest?.value ?? '/';
+  if (!literals.every(({ value }) => start.startsWith(value))) return undefined;
+  const isImplied = (one: MatchCondition): boolean =>
+    one !== longest && one.type === 'prefix' && !one.isNegated;
+  const conditions = all.filter((one) => !isImplied(one));
+  const others = conditions.filter((one) => one !== longest);
+  if (longest?.type === 'exact') {
+    if (others.length > 0 && !joined(others, pathPatternOf, reject).regex.test(start)) return undefined;
+    return { type: 'exact', start, pattern: escapeRegex(start), has: (path) => path === start };
+  }
+  if (others.length === 0)
+    return {
+      type: 'prefix',
+      start,
+      pattern: `${escapeRegex(start)}.*`,
+      has: (path) => path.startsWith(start),
+    };
+  return patternPaths(conditions, reject);
+}
+
+function patternPaths(conditions: readonly MatchCondition[], reject: (problem: string) => void): Paths {
+  const { pattern, regex } = joined(conditions, pathPatternOf, reject);
+  const starts = conditions
+    .filter(({ isNegated }) => !isNegated && pattern !== '.*')
+    .map((one) => (one.type === 'regex' ? literalStartOf(pathPatternOf(one)) : one.value));
+  const [start = ''] = starts.sort((a, b) => b.length - a.length);
+  return { type: 'regex', start, pattern, has: (path) => regex.test(path) };
+}
+
+function pathPatternOf({ type, value }: MatchCondition): string {
+  return type === 'regex' ? toWholeText(value) : `${escapeRegex(value)}${type === 'prefix' ? '.*' : ''}`;
+}
+
+function pathMatchOf({ type, start, pattern }: Paths): Match['path'] {
+  if (type === 'exact') return { type: 'Exact', value: start };
+  if (type === 'prefix' && start === '/') return { type: 'PathPrefix', value: start };
+  return { type: 'RegularExpression', value: type === 'prefix' ? textPrefixPattern(start) : pattern };
+}
