@@ -6,7 +6,6 @@ import { locate } from '../../control-plane/files/tracked-object.js';
 import { claimIngress } from '../../control-plane/ingress/claim-ingress.js';
 import { classNameOf } from '../../control-plane/apis/ingress/ingress.js';
 import { type IngressSettings, NGINX_CONTROLLER } from '../../control-plane/ingress/settings.js';
-import { groupBy } from '../../shared/util/collections/collections.js';
 import { remedyOf } from '../../shared/causes/object-problems.js';
 import { editDistance } from '../../shared/util/text/nearest.js';
 
@@ -32,7 +31,7 @@ export function gatewayClassProblems({ cluster, objects }: FilesState, ours: str
 export function ingressClassProblems(state: FilesState, settings: IngressSettings): readonly FileProblem[] {
   const { Ingress: ingresses, IngressClass: classes } = state.cluster;
   const unclaimed = [...ingresses.values()].filter((ingress) => !claimIngress(ingress, classes, settings));
-  return [...groupBy(unclaimed, classNameOf)].flatMap(([name, [first, ...others]]) => {
+  return [...Map.groupBy(unclaimed, classNameOf)].flatMap(([name, [first, ...others]]) => {
     const tracked = first && state.objects.get(`Ingress/${keyOf(first)}`);
     const problem = describeClass(name, state, settings);
     if (!tracked || !problem) return [];

@@ -1,5 +1,4 @@
 import type { FilterCompilation, FilterProgram } from '../../shared/ir/filter-program.js';
-import { groupBy } from '../../shared/util/collections/collections.js';
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { Translation } from '../translation/translation.js';
 
@@ -32,7 +31,7 @@ export class CompiledFilters {
 
   async add(uncompiled: NonNullable<Translation['uncompiled']>): Promise<void> {
     const all = new Map(this.compilations);
-    for (const [namespace, group] of groupBy(uncompiled, ({ filter }) => filter.namespace)) {
+    for (const [namespace, group] of Map.groupBy(uncompiled, ({ filter }) => filter.namespace)) {
       const programs = new Map(group.map(({ filter, program }) => [`${namespace}/${filter.name}`, program]));
       for (const [id, compilation] of await this.#compile(programs)) all.set(id, compilation);
     }

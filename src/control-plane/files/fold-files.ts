@@ -2,7 +2,7 @@ import { clusterOf, EMPTY_CLUSTER, type ClusterSnapshot, type ObjectMaps } from 
 import { type ForeignPolicy, describeForeignPolicy } from '../apis/foreign-policy.js';
 import type { Kind } from '../apis/kinds.js';
 import { isOfKind, type ObjectsByKind } from '../apis/objects.js';
-import { compareText, groupBy } from '../../shared/util/collections/collections.js';
+import { compareText } from '../../shared/util/collections/collections.js';
 import { shareStructure } from '../../shared/util/collections/share-structure.js';
 import { updateFiles } from './update-files.js';
 import { derive, NOTHING_DERIVED } from './derive.js';
@@ -79,7 +79,7 @@ export function foldAllFiles(
     derived,
     problems:
       problems.length === 0 && before.problems.length === 0 ? before.problems : sortProblems(problems),
-    cluster: toCluster(before, groupBy([...objects.values(), ...derived.objects.values()], kindOf)),
+    cluster: toCluster(before, Map.groupBy([...objects.values(), ...derived.objects.values()], kindOf)),
   };
 }
 

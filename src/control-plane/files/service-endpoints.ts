@@ -3,7 +3,6 @@ import type { Service } from '../apis/core/index.js';
 import { impliedName } from '../apis/ingress/implied-names.js';
 import { parseObject } from '../apis/validate.js';
 import { fieldPath, type FieldProblem } from '../apis/validation/field-problem.js';
-import { groupBy } from '../../shared/util/collections/collections.js';
 import { parseIp } from '../../shared/formats/network/ip-range.js';
 import { objectKey } from './object-key.js';
 import type { ReadObject } from './read-object.js';
@@ -78,7 +77,7 @@ function problemOf(item: string, { spec }: Service): FieldProblem {
 
 /** All addresses in a slice share its ports and its address family. */
 function toSlices(service: Service, endpoints: readonly AnnotatedEndpoint[]): readonly ReadObject[] {
-  const groups = groupBy(
+  const groups = Map.groupBy(
     endpoints,
     ({ portName = '', addressType, port }) => `${portName}/${addressType}/${String(port)}`,
   );

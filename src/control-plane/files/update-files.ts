@@ -1,7 +1,6 @@
 import { clusterOf, type ObjectMaps } from '../apis/cluster-snapshot.js';
 import type { Kind } from '../apis/kinds.js';
 import { isOfKind, type ObjectsByKind } from '../apis/objects.js';
-import { groupBy } from '../../shared/util/collections/collections.js';
 import { changedKeys } from '../../shared/util/collections/differences.js';
 import { updateMap } from '../../shared/util/collections/versioned-map.js';
 import { updateDerived, derive, type ObjectChange } from './derive.js';
@@ -103,7 +102,7 @@ function updateCluster(
     const tracked = is ?? was;
     return tracked && was?.object !== is?.object ? [{ tracked, isGone: is === undefined }] : [];
   });
-  const byKind = groupBy(changes, ({ tracked }) => tracked.object.kind);
+  const byKind = Map.groupBy(changes, ({ tracked }) => tracked.object.kind);
   return clusterOf((kind) => updateSnapshot(kind, before.cluster[kind], byKind.get(kind) ?? []));
 }
 

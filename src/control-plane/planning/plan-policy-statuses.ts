@@ -1,5 +1,4 @@
 import { detailed, joinMessages, type Message, problemsIn } from '../../shared/causes/problem-message.js';
-import { groupBy } from '../../shared/util/collections/collections.js';
 import { changedKeys } from '../../shared/util/collections/differences.js';
 import type { List } from '../../shared/util/collections/list.js';
 import { updateSorted } from '../../shared/util/collections/update-sorted.js';
@@ -304,7 +303,7 @@ function streamListenersOf(graph: Graph): ReadonlyMap<string, string> {
     .filter(({ node }) => carriesStreams(node))
     .flatMap(({ node }) => targetsAbove(node).flatMap((key) => (byTarget.has(key) ? { key, node } : [])));
   return new Map(
-    [...groupBy(entries, ({ key }) => key)].map(([key, all]) => {
+    [...Map.groupBy(entries, ({ key }) => key)].map(([key, all]) => {
       const names = all.slice(0, MAX_NAMED_LISTENERS).map(({ node }) => sectionOf(node));
       const more = all.length > names.length ? ` and ${all.length - names.length} more` : '';
       return [key, `${all.length === 1 ? 'listener' : 'listeners'} ${names.join(', ')}${more}`];

@@ -1,4 +1,3 @@
-import { groupBy } from '../../shared/util/collections/collections.js';
 import { listDifference } from '../../shared/util/collections/differences.js';
 import { Interner } from '../../shared/util/collections/interner.js';
 import { RepeatedKeys } from '../../shared/util/collections/repeated-keys.js';
@@ -144,7 +143,7 @@ export class StatusPlanner {
     }: { readonly installedKinds: ReadonlySet<Kind>; readonly calledTargets?: readonly string[] },
   ): PlannedStatuses {
     const features = supportedFeatures(installedKinds);
-    const siblings = groupBy(graph.listenerSets, ({ node }) => node.gateway);
+    const siblings = Map.groupBy(graph.listenerSets, ({ node }) => node.gateway);
     const owners = [...graph.gateways, ...graph.listenerSets];
     const resolutionInputs: ResolutionInputs = {
       graph,

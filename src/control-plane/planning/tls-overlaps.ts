@@ -1,4 +1,4 @@
-import { addCount, collect, groupBy } from '../../shared/util/collections/collections.js';
+import { addCount, collect } from '../../shared/util/collections/collections.js';
 import { listDifference } from '../../shared/util/collections/differences.js';
 import { Links } from '../../shared/util/collections/links.js';
 import { shareStructure } from '../../shared/util/collections/share-structure.js';
@@ -32,7 +32,7 @@ export class OverlapsWithin {
     const { removed, added } = listDifference(terminating(difference.removed), terminating(difference.added));
     for (const { key } of removed) this.#conditions.delete(key);
     const present = new Set(added);
-    for (const [id, changed] of groupBy(
+    for (const [id, changed] of Map.groupBy(
       [...removed, ...added],
       ({ gateway, port }) => `${gateway}:${port}`,
     )) {

@@ -1,6 +1,5 @@
 import { parseIpRange } from '../../shared/formats/network/ip-range.js';
 import type { BlockSettings, HeaderEdit, Replacement } from '../../shared/ir/snippet.js';
-import { groupBy } from '../../shared/util/collections/collections.js';
 import { isManagedHeader, splitHeader } from './directive-kinds.js';
 import { parseNginxTime, toBytes } from './nginx-values.js';
 import type { Directive } from './parse-directives.js';
@@ -91,7 +90,7 @@ export function compileMethodLimit({ words, block = [] }: Directive): BlockSetti
 /** Combines the directives of one block: lists grow, and a single value is replaced. */
 export function joinSettings(parts: readonly BlockSettings[]): BlockSettings {
   const entries = parts.flatMap((part): [string, unknown][] => Object.entries(part));
-  const joined = [...groupBy(entries, ([key]) => key)].map(([key, own]): [string, unknown] => {
+  const joined = [...Map.groupBy(entries, ([key]) => key)].map(([key, own]): [string, unknown] => {
     const values = own.map(([, value]) => value);
     return [key, Array.isArray(values[0]) ? values.flat() : values.at(-1)];
   });

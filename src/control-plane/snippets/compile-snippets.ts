@@ -14,7 +14,6 @@ import type {
   Template,
   VariableMap,
 } from '../../shared/ir/snippet.js';
-import { groupBy } from '../../shared/util/collections/collections.js';
 import { BlockCompiler, type SnippetProblem } from './block-compiler.js';
 import { CACHE_OFF, enablesCache } from './compile-cache-settings.js';
 import { pairOf } from './compile-settings.js';
@@ -148,7 +147,7 @@ function compileGeo(directive: Directive, vocabulary: Vocabulary): VariableMap {
   });
   // Of two entries for one network, the later one applies.
   const listed = [...new Map(entries.map((entry) => [entry.network, entry])).values()];
-  const groups = groupBy(
+  const groups = Map.groupBy(
     listed.filter(({ network }) => network !== 'default').sort((a, b) => b.length - a.length),
     ({ length, value }) => `${length} ${value}`,
   );

@@ -1,4 +1,3 @@
-import { groupBy } from '../../shared/util/collections/collections.js';
 import { compareAge } from '../graph/conflicts/precedence.js';
 import type { ListenerNode } from '../graph/nodes/listener-node.js';
 import type { RouteNode } from '../graph/nodes/route.js';
@@ -39,5 +38,5 @@ function byNamespace<T extends { readonly route: RouteNode }>(
 ): readonly (readonly T[])[] {
   const rank = ({ route }: T): number => Number(route.wildcardKind === 'pattern');
   const ordered = routes.toSorted((a, b) => rank(a) - rank(b) || compareAge(a.route, b.route));
-  return [...groupBy(ordered, ({ route }) => route.namespace).values()];
+  return [...Map.groupBy(ordered, ({ route }) => route.namespace).values()];
 }

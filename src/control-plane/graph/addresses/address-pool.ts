@@ -1,5 +1,5 @@
 import type { AddressPool } from '../../apis/infra/address-pool.js';
-import { groupBy, sortedBy } from '../../../shared/util/collections/collections.js';
+import { sortedBy } from '../../../shared/util/collections/collections.js';
 import { notUsable } from './gateway-address.js';
 import type { AddressOutcome } from './address-outcome.js';
 import type { Condition } from '../../apis/meta.js';
@@ -91,7 +91,7 @@ export function bindOnceInStatus(
   const entries = [...statuses].flatMap(([gateway, addresses]) =>
     addresses.map(({ value }) => ({ gateway, value })),
   );
-  const holders = groupBy(entries, ({ value }) => value);
+  const holders = Map.groupBy(entries, ({ value }) => value);
   return new Map(
     [...outcomes].map(([id, outcome]) => {
       const isSettled = (address: string): boolean =>

@@ -1,7 +1,6 @@
 /** Which clients can reach a Gateway, as far as its manifests tell. */
 
 import { parseNamespacedName } from '../../../shared/formats/object-keys.js';
-import { groupBy } from '../../../shared/util/collections/collections.js';
 import type { Service } from '../../apis/core/service.js';
 import { GATEWAY_NAMESPACE } from '../../apis/ingress/implied-names.js';
 import type { Condition } from '../../apis/meta.js';
@@ -85,13 +84,13 @@ export function findSharedAddresses({
       if (served) byPort.get(node.gateway)?.set(node.protocol === 'udp' ? -node.port : node.port, node);
   const served = [...byPort.values()].flatMap((listeners) => [...listeners.values()]);
   const users = new Map(
-    [...groupBy(served, portKeyOf)].map(([port, listeners]) => [
+    [...Map.groupBy(served, portKeyOf)].map(([port, listeners]) => [
       port,
       [...new Set(listeners.map(({ gateway }) => gateway))].sort(),
     ]),
   );
   const conditions = new Map<string, Condition>();
-  for (const [gateway, listeners] of groupBy(served, (listener) => listener.gateway)) {
+  for (const [gateway, listeners] of Map.groupBy(served, (listener) => listener.gateway)) {
     const ports = [...new Set(listeners.map(portKeyOf))]
       .filter((port) => (users.get(port)?.length ?? 0) > 1)
       .sort();

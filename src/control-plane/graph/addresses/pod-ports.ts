@@ -1,5 +1,4 @@
 import type { Service, ServicePort } from '../../apis/core/index.js';
-import { groupBy } from '../../../shared/util/collections/collections.js';
 import { fingerprint } from '../../../shared/util/collections/fingerprint.js';
 
 /** The range of pod ports: above the usual service ports, and below the kernel's ephemeral ports. */
@@ -42,7 +41,7 @@ export class PodPorts {
     const uses = services.flatMap(({ metadata: { name: service }, spec }) =>
       spec.ports.map((one): Use => ({ service, protocol: one.protocol, port: targetNumberOf(one) })),
     );
-    this.#uses = groupBy(uses, ({ port }) => port);
+    this.#uses = Map.groupBy(uses, ({ port }) => port);
     this.#unavailable = new Set([...this.#uses.keys(), ...avoided]);
   }
 

@@ -3,7 +3,6 @@
  * gets a certificate for the host, so only namespaces that the owner already trusts with the host may.
  */
 
-import { groupBy } from '../../../shared/util/collections/collections.js';
 import type { List } from '../../../shared/util/collections/list.js';
 import { SOLVER_NAMESPACES } from '../../apis/ingress/implied-names.js';
 import type { ListenerNode } from '../nodes/listener-node.js';
@@ -173,7 +172,7 @@ function indexHolders({ routes, resolution, ownership }: ChallengeInput): Index 
   const ofListeners = listeners
     .filter(({ wildcardKind }) => wildcardKind !== 'pattern')
     .map((listener) => ({ listener, hostname: listener.hostname }));
-  const holders = groupBy(
+  const holders = Map.groupBy(
     [...ofListeners, ...ofRoutes],
     ({ listener, hostname }) => `${addresses.get(listener.key) ?? ''} ${hostname}`,
   );

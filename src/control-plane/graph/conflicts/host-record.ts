@@ -13,7 +13,7 @@
  * class has none. The line `restored` marks a record from a backup whose owners may still arrive. Other lines are ignored.
  */
 
-import { compareText, groupBy } from '../../../shared/util/collections/collections.js';
+import { compareText } from '../../../shared/util/collections/collections.js';
 import { coversHostname, hostnameChain, printHostname } from '../references/hostname.js';
 import { HTTP_PORT, HTTPS_PORT } from './challenge-routes.js';
 import { isLeaving } from './precedence.js';
@@ -293,7 +293,7 @@ function toLines(
     .sort(
       (a, b) => a.use[order] - b.use[order] || compareText(a.head, b.head) || compareText(a.socket, b.socket),
     );
-  return [...groupBy(cells, ({ use, head }) => `${use[order]} ${head}`).values()].flatMap((group) =>
+  return [...Map.groupBy(cells, ({ use, head }) => `${use[order]} ${head}`).values()].flatMap((group) =>
     group
       .slice(0, 1)
       .map(({ use, head }) => ({ use, text: `${head} ${group.map(({ socket }) => socket).join()}\n` })),

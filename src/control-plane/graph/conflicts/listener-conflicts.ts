@@ -1,5 +1,5 @@
 import type { Condition } from '../../apis/meta.js';
-import { groupBy, withRepeatedKey } from '../../../shared/util/collections/collections.js';
+import { withRepeatedKey } from '../../../shared/util/collections/collections.js';
 import { isPodPort } from '../addresses/pod-ports.js';
 import { portKeyOf as servicePortOf } from '../addresses/socket.js';
 import { listenerConditions } from '../conditions/listener.js';
@@ -52,8 +52,8 @@ const NO_VERDICTS: ReadonlyMap<string, Verdict> = new Map();
 export function conflictsWithin(listeners: readonly ListenerNode[]): ReadonlyMap<string, Verdict> {
   if (areDistinct(listeners)) return NO_VERDICTS;
   const verdicts = new Map<string, Verdict>();
-  for (const onPort of groupBy(listeners.filter(canConflict), transportPortOf).values()) {
-    const byHostname = groupBy(onPort, ({ protocol, hostname }) => `${protocol ?? ''} ${hostname}`);
+  for (const onPort of Map.groupBy(listeners.filter(canConflict), transportPortOf).values()) {
+    const byHostname = Map.groupBy(onPort, ({ protocol, hostname }) => `${protocol ?? ''} ${hostname}`);
     const [first] = onPort;
     const other = onPort.find(({ protocol }) => protocol !== first?.protocol);
     for (const listener of onPort) {
@@ -112,7 +112,7 @@ export function findDisplaced(
     const { owner, hostname, port } = listener;
     return record.rankOf({ ...owner, role: roleOfListener(listener), hostname, port, address });
   };
-  const groups = groupBy(
+  const groups = Map.groupBy(
     listeners,
     ({ listener, address }) => `${address} ${transportPortOf(listener)} ${listener.hostname}`,
   );

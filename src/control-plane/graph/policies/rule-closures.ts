@@ -1,5 +1,4 @@
 import { joinMessages, type Message, messageText } from '../../../shared/causes/problem-message.js';
-import { groupBy } from '../../../shared/util/collections/collections.js';
 import type { List } from '../../../shared/util/collections/list.js';
 import { updateSorted } from '../../../shared/util/collections/update-sorted.js';
 import { StableValues } from '../memory/memo.js';
@@ -41,7 +40,7 @@ export class RuleClosures {
     for (const { resolved, closures } of closed) {
       const { key } = resolved.route;
       changed.set(key, this.#routes.keep(key, resolved));
-      for (const [gateway, own] of groupBy(closures, ({ listener }) => listener.gateway)) {
+      for (const [gateway, own] of Map.groupBy(closures, ({ listener }) => listener.gateway)) {
         const ofGateway = closedRules.get(gateway) ?? new Map<string, readonly RuleTraffic[]>();
         const rules = closeRules(key, gateway, own, policies);
         closedRules.set(gateway, ofGateway.set(key, this.#rules.keep(`${key}@${gateway}`, rules)));

@@ -1,7 +1,6 @@
 /** Resolves `targetSelectors` to `targetRefs`, so that everything else knows only one way to name a target. */
 
 import { aboutField, type Message, messageText } from '../../../shared/causes/problem-message.js';
-import { groupBy } from '../../../shared/util/collections/collections.js';
 import { changedKeys } from '../../../shared/util/collections/differences.js';
 import { updateMap } from '../../../shared/util/collections/versioned-map.js';
 import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
@@ -78,7 +77,7 @@ const indexes = new WeakMap<object, ReadonlyMap<string | undefined, readonly Kub
 function byNamespace(
   objects: ReadonlyMap<string, KubernetesObject>,
 ): ReadonlyMap<string | undefined, readonly KubernetesObject[]> {
-  const index = indexes.get(objects) ?? groupBy(objects.values(), ({ metadata }) => metadata.namespace);
+  const index = indexes.get(objects) ?? Map.groupBy(objects.values(), ({ metadata }) => metadata.namespace);
   indexes.set(objects, index);
   return index;
 }

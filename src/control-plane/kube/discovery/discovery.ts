@@ -16,7 +16,6 @@ import {
 
 import { KINDS, type Kind, type KindDescription } from '../../apis/kinds.js';
 import type { Logger } from '../../../shared/telemetry/logger.js';
-import { groupBy } from '../../../shared/util/collections/collections.js';
 import { messageOf } from '../../../shared/util/errors.js';
 import { listAt, textAt } from '../client/json.js';
 import { isStatus } from '../client/kube-api-error.js';
@@ -98,7 +97,7 @@ export class Discovery {
   }
 
   async *#probe(): AsyncGenerator<ServedKinds> {
-    const byVersion = groupBy(
+    const byVersion = Map.groupBy(
       this.#kinds.flatMap(({ group, versions }) =>
         versions.map((version) => apiVersionOf({ group, version })),
       ),

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../shared/util/collections/collections.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 import { type Candidate, compareCandidates, mayGuard, matchesDecodedPath } from './candidate.js';
 import { compilePatternSet, type PatternSet } from './pattern.js';
@@ -128,7 +127,7 @@ function pathOf({ path, queryStart }: RequestHead): string {
 
 function byPath<R>(candidates: readonly Candidate<R>[]): Map<string, Leaf<R>> {
   const leaves = new Map<string, Leaf<R>>();
-  for (const [path, group] of groupBy(candidates, ({ source }) => source.match.path.value)) {
+  for (const [path, group] of Map.groupBy(candidates, ({ source }) => source.match.path.value)) {
     if (group.length > 1) group.sort(compareCandidates);
     const [first] = group;
     leaves.set(path, first && !first.predicate ? first : group);

@@ -3,7 +3,6 @@ import type { HttpRoute, VirtualHost } from '../../../shared/ir/http.js';
 import type { Listener, Server } from '../../../shared/ir/listener.js';
 import type { Certificate } from '../../../shared/ir/tls.js';
 import type { Upstream } from '../../../shared/ir/upstream.js';
-import { groupBy } from '../../../shared/util/collections/collections.js';
 import { updateMap } from '../../../shared/util/collections/versioned-map.js';
 import { SecretBytes } from '../../../shared/util/secret-bytes.js';
 import type { PlainControl } from '../../pipeline/access/compiled-control.js';
@@ -57,7 +56,7 @@ function withServers(
       ? { ...change, added: namedKeys(change.added, hosts) }
       : { ...change, replacement: change.replacement && withNamedHosts(change.replacement, hosts) },
   );
-  const changed = [...groupBy(named, ({ listener }) => listener)].flatMap(([key, own]) => {
+  const changed = [...Map.groupBy(named, ({ listener }) => listener)].flatMap(([key, own]) => {
     const listener = listeners.get(key);
     return listener ? [[key, withServerChanges(listener, own)] as const] : [];
   });

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../shared/util/collections/collections.js';
 import type { JoinedSeries, RangeQuery } from '../../provider.js';
 import type { QueryRequest } from '../../query/database-request.js';
 import { alignmentOf, statementHints } from '../../query/query-hints.js';
@@ -57,7 +56,7 @@ function readBlock(block: string, buckets: FluxBuckets): readonly Series[] {
   if (datatype.length + group.length + defaults.length + header.length > MAX_HEAD_LENGTH)
     throw new UncacheableResponse('not-understood');
   const annotations = { datatype, group, default: defaults };
-  return [...groupBy(rows, (row) => row[2] ?? '').values()].map((own) => {
+  return [...Map.groupBy(rows, (row) => row[2] ?? '').values()].map((own) => {
     const cells = columns.map((name, index) => (ROW_COLUMNS.includes(name) ? '' : (own[0]?.[index] ?? '')));
     const table = { annotations, columns, cells };
     return { metric: metricOf(table), points: pointsOf(own, table, buckets) };
