@@ -1,9 +1,13 @@
 /**
  * Reconcilers: one for each kind, doing the work that needs only that kind.
  *
- * In: the kind's objects, from a watch or from files, decoded and with the defaults of their schema (`src/control-plane/apis`).
- * Out: the selected objects, each with the result of its check (`src/control-plane/graph/checks`). Whatever involves a second kind is
- * the aggregator's work.
+ * In: the kind's objects, from a watch or from files, decoded and with the defaults of their schema
+ * (`src/control-plane/apis`).
+ * Out: the selected objects, each with the result of its check (`src/control-plane/graph/checks`). Whatever involves a
+ * second kind is the aggregator's work.
+ *
+ * Unlike in controller-runtime, a reconciler performs no I/O, so it never requeues. The reflector retries lists and
+ * watches, and the status writer retries writes.
  */
 import { identity, map, type Observable, type OperatorFunction, scan, shareReplay } from 'rxjs';
 

@@ -3,7 +3,7 @@ import { GEO_DATABASES } from '../shared/ir/geoip.js';
 import { controlNames, type ControlSections } from './access-controls/configured-controls.js';
 import type { DecodedSections } from './schema.js';
 
-/** What classes and policies may name. */
+/** The names in the configuration file that classes and policies may refer to. */
 export function configuredNames(
   sections: ControlSections &
     Pick<DecodedSections, 'caches' | 'negativeCaches' | 'tracing' | 'healthchecks' | 'geoip'>,

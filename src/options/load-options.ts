@@ -5,7 +5,7 @@ import { messageOf, OperatorError } from '../shared/util/errors.js';
 import type { OptionValues } from './option-values.js';
 import { type ParsedOptions, parseWithValues } from './parse-options.js';
 
-/** The configuration file, or the defaults without one. Throws ERR_CONFIG_INVALID. */
+/** Reads the configuration file, or returns the defaults if there is none. Throws ERR_CONFIG_INVALID. */
 export function loadOptions(file: string | undefined, overrides?: OptionValues): ParsedOptions {
   if (file === undefined) return parseWithValues('', 'the default configuration', overrides);
   return parseWithValues(readText(file), file, overrides);

@@ -9,7 +9,7 @@ import type { Options } from './options.js';
 const KIB = 1024;
 const MIB = 1024 * KIB;
 
-/** Resident KiB, once for the process and once more in each worker. */
+/** The resident KiB for each object: once in the process, and once more in each worker. */
 export const MEMORY_COSTS = {
   base: { process: 140 * KIB, worker: 35 * KIB },
   traffic: { process: 0, worker: 60 * KIB },
@@ -21,7 +21,10 @@ export const MEMORY_COSTS = {
   patterns: { process: 0, worker: 20 },
 } as const;
 
-/** While a reload or a change of shared settings is applied, the configuration exists twice, beside the garbage of its translation. */
+/**
+ * During a reload or a change of shared settings, memory holds the old configuration, the new one, and the garbage of
+ * the translation.
+ */
 const RELOAD_SHARE = 1.2;
 
 type Item = keyof typeof MEMORY_COSTS;
@@ -31,7 +34,7 @@ export type ConfigurationSize = Readonly<Record<Exclude<Item, 'base' | 'traffic'
   readonly usedCaches: readonly string[];
 };
 
-/** Measures successive configurations, each at the cost of its changes. */
+/** Measures the size of successive configurations incrementally, by visiting only what has changed. */
 export class ConfigurationMeter {
   readonly #patterns = new Map<string, number>();
   readonly #caches = new Map<string, number>();
@@ -82,7 +85,10 @@ export interface MemoryDemand {
   readonly workers: number;
 }
 
-/** In MiB. `idle` is the process with its workers and configuration, after every route has been requested. */
+/**
+ * Estimates the memory in MiB. `idle` is the process with its workers and configuration, after every route has been
+ * requested.
+ */
 export function estimateMemory({
   size,
   caches,
@@ -144,7 +150,7 @@ function limitFor(total: number, cache: number, current: number): number {
   return limit;
 }
 
-/** How many workers a process starts for its first configuration. An operator's number is kept. */
+/** The number of workers to start for the first configuration. An explicitly configured number is not reduced. */
 export function workersToStart(
   demand: MemoryDemand,
   limitBytes: number,
@@ -153,6 +159,7 @@ export function workersToStart(
   if (workers !== 0) return demand.workers;
   const fitting = (caches: MemoryDemand['caches']): number =>
     findMemoryShortage({ ...demand, caches }, limitBytes)?.fittingWorkers ?? demand.workers;
-  // If full caches fit with no number of workers, giving up workers for them gains nothing. They may never fill.
+  // If no number of workers leaves room for full caches, ignore the caches: fewer workers would not help, and the
+  // caches may never fill.
   return fitting(demand.caches) || fitting({}) || 1;
 }

@@ -5,7 +5,7 @@ import { nearest } from '../shared/util/text/nearest.js';
 import { isValueSchema, memberOf, type NameFacts } from '../shared/formats/options/fields.js';
 import { adviceForTricksterKey } from './trickster-keys.js';
 
-/** One sentence for each faulty key: `mgmt.listen_prt: unknown key, did you mean listen_port?` */
+/** Returns one message for each invalid key: `mgmt.listen_prt: unknown key, did you mean listen_port?` */
 export function describeErrors(root: TSchema, values: unknown): readonly string[] {
   const problems = new Map<string, string>();
   for (const error of Value.Errors(root, values)) {
@@ -18,7 +18,9 @@ export function describeErrors(root: TSchema, values: unknown): readonly string[
   return [...problems.values()];
 }
 
-/** Of names that must not be, TypeBox reports the first one of a section only. */
+/**
+ * The paths that an error concerns. TypeBox reports only the first invalid name of a section, so this finds the others.
+ */
 function pathsOf({ type, path, schema }: ValueError, values: unknown): readonly string[] {
   if (type !== ValueErrorType.ObjectAdditionalProperties || !TypeGuard.IsRecord(schema)) return [path];
   const section = path.slice(0, path.lastIndexOf('/'));
@@ -33,7 +35,7 @@ function locationOf(path: string): string {
   return path === '' ? 'the file' : segmentsOf(path).join('.');
 }
 
-/** Of a JSON pointer. */
+/** Splits a JSON pointer into its segments. */
 function segmentsOf(path: string): string[] {
   return path
     .slice(1)
@@ -64,7 +66,7 @@ function unknownKey(root: TSchema, segments: readonly string[]): string {
   return `unknown key${near === undefined ? '' : `, did you mean ${near}?`}${mustBe === undefined ? '' : ` (must be ${mustBe})`}`;
 }
 
-/** Every key with its sections: for one that stands in the wrong section. */
+/** The full path of every key, to suggest the right section for a misplaced key. */
 function keysBelow(schema: TSchema, path = ''): readonly string[] {
   if (!TypeGuard.IsObject(schema)) return [];
   return Object.entries(schema.properties).flatMap(([key, member]) => [
@@ -78,7 +80,7 @@ function keysOf(schema: TSchema | undefined): {
   readonly mustBe?: string;
 } {
   if (schema && TypeGuard.IsObject(schema)) return { known: Object.keys(schema.properties) };
-  // What `named` has put there.
+  // The metadata that `named` adds to the schema.
   const { likely = [], mustBe } = (schema ?? {}) as Partial<NameFacts>;
   return { known: likely, ...(mustBe !== undefined && { mustBe }) };
 }

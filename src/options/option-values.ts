@@ -8,12 +8,12 @@ import { isRecord } from '../shared/util/is-record.js';
 import { describeErrors } from './option-errors.js';
 import { OptionsSchema } from './schema.js';
 
-/** A part of the configuration file: sections, keys and values as they stand there. */
+/** Sections, keys and values of the configuration file, before they are decoded. */
 export type OptionValues = Readonly<Record<string, unknown>>;
 
 /**
- * The keys and values of a configuration file, checked, with every default. What `overrides` holds wins over the file.
- * `problems` name each fault with its key or line.
+ * Parses and validates a configuration file, and fills in the defaults. `overrides` take precedence over the file. Each
+ * of the `problems` names its key or line.
  */
 export function readOptionValues(
   text: string,
@@ -22,16 +22,17 @@ export function readOptionValues(
   const parsed = parseYaml(text);
   if ('problems' in parsed) return parsed;
   const present = withoutAbsent(OptionsSchema, parsed.value);
-  // Defaults of defaults (a record whose default has members with defaults) take a second round.
+  // A second pass fills in nested defaults: those of the members of a record's default value.
   const given: unknown = Value.Default(OptionsSchema, overlaid(present, overrides));
   const values: unknown = Value.Default(OptionsSchema, given);
   const problems = describeErrors(OptionsSchema, values);
   return isRecord(values) && problems.length === 0 ? { values } : { problems };
 }
 
-/** A key without a value, as when all lines of a section are commented out, is as if it were not there. */
+/** Removes keys without a value, such as a section whose lines are all commented out. */
 function withoutAbsent(schema: TSchema | undefined, given: unknown): unknown {
-  // Defaults would be filled into a list as well, and its elements be called keys.
+  // Turn a misplaced list into a string. Otherwise defaults would be added to it, and errors would name its elements as
+  // keys.
   if (Array.isArray(given) && !TypeGuard.IsArray(schema)) return String(given);
   if (!schema || !isRecord(given)) return given;
   const isNamed = TypeGuard.IsRecord(schema);
@@ -47,7 +48,7 @@ function withoutAbsent(schema: TSchema | undefined, given: unknown): unknown {
 
 function overlaid(below: unknown, above: unknown): unknown {
   if (!isRecord(above)) return above;
-  if (!isRecord(below)) return below; // a section that is none: the schema refuses it
+  if (!isRecord(below)) return below; // Not a mapping, which the schema reports.
   const changed = Object.entries(above).map(([key, value]) => [
     key,
     key in below ? overlaid(below[key], value) : value,
@@ -55,10 +56,10 @@ function overlaid(below: unknown, above: unknown): unknown {
   return { ...below, ...Object.fromEntries(changed) };
 }
 
-/** What a YAML document says, or its problems with their lines. */
+/** Parses a YAML document, or returns its problems with their line numbers. */
 function parseYaml(text: string): { readonly value: unknown } | { readonly problems: readonly string[] } {
   const lines = new LineCounter();
-  // Pretty errors quote the line, in which a password may stand.
+  // `prettyErrors` would quote the line, which may contain a password.
   const document = parseDocument(text, { lineCounter: lines, uniqueKeys: true, prettyErrors: false });
   if (document.errors.length > 0) {
     return {
@@ -74,6 +75,6 @@ function parseYaml(text: string): { readonly value: unknown } | { readonly probl
   try {
     return { value: document.toJS() ?? {} };
   } catch (error) {
-    return { problems: [messageOf(error)] }; // an alias without its anchor
+    return { problems: [messageOf(error)] }; // For example, an alias without its anchor.
   }
 }

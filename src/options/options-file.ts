@@ -7,14 +7,14 @@ import { decodeOptions, type ParsedOptions } from './parse-options.js';
 import { OptionsSchema } from './schema.js';
 import { reloadValues } from './reload-values.js';
 
-/** What holds, and what of the file does not. */
+/** The active options, and the changes in the file that are not applied yet. */
 export interface OptionsState {
   readonly options: Options;
-  /** Keys whose value was picked up just now. */
+  /** The keys that this reload has applied. */
   readonly changed: readonly string[];
-  /** Keys whose value in the file waits for a restart. */
+  /** The changed keys that take effect only after a restart. */
   readonly waiting: readonly string[];
-  /** Why the file as it is now cannot be used; its previous contents stay in effect. */
+  /** Why the current file is invalid. The previous options stay in effect. */
   readonly fault?: string;
 }
 
@@ -24,7 +24,7 @@ export class OptionsFile {
   readonly #overrides: OptionValues;
   #running: ParsedOptions;
 
-  /** Throws ERR_CONFIG_INVALID. What `overrides` holds wins over the file, also when it is read again. */
+  /** Throws ERR_CONFIG_INVALID. `overrides` take precedence over the file, also after a reload. */
   constructor(file: string | undefined, overrides: OptionValues) {
     this.file = file;
     this.#overrides = overrides;
@@ -38,29 +38,29 @@ export class OptionsFile {
   /** Reads the file again and applies the options that can change at run time. Never throws. */
   reload(): OptionsState {
     try {
-      return this.#reloadValue(loadOptions(this.file, this.#overrides).values, new Set());
+      return this.#applyValues(loadOptions(this.file, this.#overrides).values, new Set());
     } catch (error) {
       return { options: this.options, changed: [], waiting: [], fault: messageOf(error) };
     }
   }
 
-  #reloadValue(wanted: OptionValues, held: ReadonlySet<string>): OptionsState {
+  #applyValues(wanted: OptionValues, deferred: ReadonlySet<string>): OptionsState {
     const { value, changed, waiting } = reloadValues(
       OptionsSchema,
       { running: this.#running.values, wanted },
-      held,
+      deferred,
     );
     const values = isRecord(value) ? value : this.#running.values;
     const decoded = decodeOptions(values);
     if ('options' in decoded) {
-      // The same object while nothing has changed.
+      // Keep the identity of the options if nothing has changed.
       if (values !== this.#running.values) this.#running = { values, options: decoded.options };
       return { options: this.options, changed, waiting };
     }
-    // A key that names what waits for a restart, such as a new cache, waits with it.
+    // A key that refers to a restart-only change, such as a new cache, is deferred too.
     const problems = decoded.problems.map(({ key }) => key);
-    if (problems.every((key) => held.has(key)))
+    if (problems.every((key) => deferred.has(key)))
       return { options: this.options, changed: [], waiting: problems };
-    return this.#reloadValue(wanted, new Set([...held, ...problems]));
+    return this.#applyValues(wanted, new Set([...deferred, ...problems]));
   }
 }

@@ -1,8 +1,8 @@
 import type { ClassParameters } from '../control-plane/graph/nodes/class-parameters.js';
 import type { DecodedSections } from './schema.js';
 
-/** What the product is run with: the configuration file, decoded and checked. Times are in ms, sizes in bytes. */
+/** The configuration file, decoded and validated. Times are in ms, sizes in bytes. */
 export interface Options extends DecodedSections {
-  /** `kubernetes.defaults` over the built-in ones. */
+  /** The built-in class parameters, overridden by `kubernetes.defaults`. */
   readonly classDefaults: ClassParameters;
 }

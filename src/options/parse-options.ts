@@ -15,15 +15,15 @@ interface KeyProblem {
   readonly problem: string;
 }
 
-/** Options with the values that they come from. */
+/** The decoded options, and the raw values that they come from. */
 export interface ParsedOptions {
   readonly values: OptionValues;
   readonly options: Options;
 }
 
 /**
- * The options of a configuration file. Throws ERR_CONFIG_INVALID that lists every problem with its key; `origin` says
- * where the text came from. What `overrides` holds wins over the file.
+ * Parses a configuration file. Throws ERR_CONFIG_INVALID, which lists every problem with its key. `origin` names the
+ * file in that error. `overrides` take precedence over the file.
  */
 export function parseOptions(text: string, origin: string, overrides?: OptionValues): Options {
   return parseWithValues(text, origin, overrides).options;
@@ -40,7 +40,7 @@ export function parseWithValues(text: string, origin: string, overrides?: Option
   );
 }
 
-/** What values mean that each are right, or what is wrong between them. */
+/** Decodes values that are valid individually, or returns the conflicts between them. */
 export function decodeOptions(
   values: OptionValues,
 ): { readonly options: Options } | { readonly problems: readonly KeyProblem[] } {
@@ -66,7 +66,7 @@ function invalid(origin: string, problems: readonly string[]): OperatorError {
   return new OperatorError('ERR_CONFIG_INVALID', `${origin} is invalid:${list}`);
 }
 
-/** What is wrong between keys that are each right. */
+/** Finds conflicts between keys that are valid individually. */
 function optionConflicts({ kubernetes }: DecodedSections): readonly KeyProblem[] {
   const { connection } = kubernetes;
   const excluding: readonly (readonly [both: boolean, key: string, keys: string])[] = [

@@ -10,7 +10,7 @@ import {
   type NameFacts,
 } from '../shared/formats/options/fields.js';
 
-/** A key of the configuration file, on the way down. */
+/** The position of a value in the configuration file, during the recursive comparison. */
 interface Location {
   readonly key: string;
   readonly schema: TSchema | undefined;
@@ -18,27 +18,27 @@ interface Location {
 }
 
 interface ReloadedValue {
-  /** What holds from now on. */
+  /** The value that is active after the reload. */
   readonly value: unknown;
-  /** Keys whose new value is picked up. */
+  /** The keys whose new value is applied. */
   readonly changed: readonly string[];
-  /** Keys whose new value waits for a restart. */
+  /** The keys whose new value takes effect only after a restart. */
   readonly waiting: readonly string[];
 }
 
 /**
- * The running values with everything of the wanted ones that can change without a restart. `held` are keys that
- * cannot, whatever the schema says.
+ * Applies to the running values every change that needs no restart. The `deferred` keys are not applied, even if the
+ * schema allows it.
  */
 export function reloadValues(
   schema: TSchema,
   values: { readonly running: unknown; readonly wanted: unknown },
-  held: ReadonlySet<string>,
+  deferred: ReadonlySet<string>,
 ): ReloadedValue {
   return reloadValue(values.running, values.wanted, { key: '', schema, isLive: false });
 
   function reloadValue(running: unknown, wanted: unknown, location: Location): ReloadedValue {
-    if (meansTheSame(location.schema, running, wanted)) return { value: running, changed: [], waiting: [] };
+    if (isEquivalent(location.schema, running, wanted)) return { value: running, changed: [], waiting: [] };
     if (!isRecord(running) || !isRecord(wanted)) {
       return location.isLive
         ? { value: wanted, changed: [location.key], waiting: [] }
@@ -47,13 +47,13 @@ export function reloadValues(
     const members = [...new Set([...Object.keys(running), ...Object.keys(wanted)])].map(
       (name): readonly [string, ReloadedValue] => [
         name,
-        reloadValue(running[name], wanted[name], memberIndex(location, name, held)),
+        reloadValue(running[name], wanted[name], memberLocation(location, name, deferred)),
       ],
     );
     const changed = members.flatMap(([, member]) => member.changed);
     return {
       changed,
-      // The same object while nothing is picked up.
+      // Keep the identity of the value if no member has changed.
       value:
         changed.length === 0
           ? running
@@ -65,20 +65,20 @@ export function reloadValues(
   }
 }
 
-/** `512Mi` and `536870912` are no change. */
-function meansTheSame(schema: TSchema | undefined, a: unknown, b: unknown): boolean {
+/** Compares decoded values, so that `512Mi` equals `536870912`. */
+function isEquivalent(schema: TSchema | undefined, a: unknown, b: unknown): boolean {
   const read = schema && isValueSchema(schema) ? schema.read : (given: unknown) => given;
   return isDeepStrictEqual(read(a), read(b));
 }
 
-function memberIndex(parent: Location, name: string, held: ReadonlySet<string>): Location {
+function memberLocation(parent: Location, name: string, deferred: ReadonlySet<string>): Location {
   const key = parent.key === '' ? name : `${parent.key}.${name}`;
   const schema = parent.schema && memberOf(parent.schema, name);
-  const isFixed = held.has(key) || factsOf(parent.schema).fixed?.includes(name) === true;
+  const isFixed = deferred.has(key) || factsOf(parent.schema).fixed?.includes(name) === true;
   return { key, schema, isLive: !isFixed && (parent.isLive || factsOf(schema).isLive === true) };
 }
 
-/** What `value`, `list` and `named` have put there. */
+/** The metadata that `value`, `list` and `named` add to a schema. */
 function factsOf(schema: TSchema | undefined): Partial<FieldFacts & NameFacts> {
   return schema ?? {};
 }

@@ -7,7 +7,7 @@ import type { OptionsState } from './options-file.js';
 import type { Options } from './options.js';
 import { hasReusePort } from '../shared/util/process/reuse-port.js';
 
-/** Where objects come from. */
+/** The source of the Kubernetes objects: a cluster or files. */
 export type Input =
   | { readonly type: 'files'; readonly directory: string; readonly allowInvalidFiles?: boolean }
   | { readonly type: 'cluster'; readonly kubeconfig?: string; readonly inCluster?: boolean };
@@ -16,10 +16,10 @@ export type Input =
 export interface RunOptions {
   readonly input: Input;
   readonly options: Options;
-  /** What holds after each change of the configuration file. */
+  /** Emits the active options after each change of the configuration file. */
   readonly reloads$?: Observable<OptionsState>;
   readonly version: string;
-  /** The ports that the system chooses instead if they are in use. */
+  /** For each port, whether to fall back to a free port if it is in use. */
   readonly movablePorts?: { readonly management: boolean; readonly metrics: boolean };
 }
 
@@ -51,12 +51,14 @@ export function inspectorOptions(options: Options): NonNullable<DataPlaneOptions
   };
 }
 
-/** What of them can change while the data plane serves. */
+/** The settings of the data plane that can change without a restart. */
 export function liveOptions({ logging, accessLog, negativeCaches, tracing }: Options): LiveOptions {
   return { logLevel: logging.level, accessLog, negativeCaches, tracers: samplingOf(tracing) };
 }
 
-/** Where spans go is nothing for workers, and may hold a credential. */
+/**
+ * Workers get only the sampling settings. They do not export spans, and the exporter's settings may hold a credential.
+ */
 function samplingOf(tracers: Options['tracing']): LiveOptions['tracers'] {
   return Object.fromEntries(
     Object.entries(tracers).map(([tracer, { sampleRate }]) => [tracer, { sampleRate }]),

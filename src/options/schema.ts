@@ -22,7 +22,10 @@ import { tracingSection } from './sections/tracing.js';
 // The reference lists sections in the order of the schema, with the longest control last.
 const { authenticators, ...shortControlSections } = sectionSchemas(CONTROLS);
 
-/** The configuration file, in Trickster's vocabulary: every key there is, and what becomes of it. */
+/**
+ * The schema of the configuration file: every key, and how it is decoded. Keys have Trickster's names where it has
+ * them.
+ */
 export const OptionsSchema = section(
   {
     kubernetes: kubernetesSection,

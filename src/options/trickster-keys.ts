@@ -66,7 +66,7 @@ const REPLACEMENTS: readonly (readonly [section: string, keys: string, advice: s
   ],
 ];
 
-/** What to do about a key of Trickster. Undefined for any other key. */
+/** Returns the advice for one of Trickster's keys, or undefined for any other key. */
 export function adviceForTricksterKey(segments: readonly string[]): string | undefined {
   const row = REPLACEMENTS.find(([section, keys]) => {
     const parents = section === '' ? [] : section.split('.');

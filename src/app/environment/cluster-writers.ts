@@ -44,7 +44,7 @@ export class ClusterWriters implements OutcomeWriters {
   readonly #statuses: StatusWriter;
   readonly #recorder: EventRecorder;
   readonly #events: KubeEventSink;
-  readonly #patientEvents: DelayedEventSink;
+  readonly #delayedEvents: DelayedEventSink;
   readonly #infrastructure: InfrastructureWriter;
   readonly #hostRecord: HostRecordWriter;
   /** Undefined where nothing is written. */
@@ -81,7 +81,7 @@ export class ClusterWriters implements OutcomeWriters {
       apiVersionOf: (kind) => servedVersion(discovery, kind),
       logger: eventLogger,
     });
-    this.#patientEvents = new DelayedEventSink(this.#events, clock);
+    this.#delayedEvents = new DelayedEventSink(this.#events, clock);
     this.#infrastructure = new InfrastructureWriter({
       client,
       leadership$,
@@ -133,7 +133,7 @@ export class ClusterWriters implements OutcomeWriters {
       addresses,
     });
     const problems = [...this.#infrastructure.problems, ...this.#statuses.problems];
-    this.#patientEvents.publish(problems.length > 0 ? [...events, ...problems] : events, existsIn(cluster));
+    this.#delayedEvents.publish(problems.length > 0 ? [...events, ...problems] : events, existsIn(cluster));
   }
 
   start(): void {
@@ -148,7 +148,7 @@ export class ClusterWriters implements OutcomeWriters {
   async stop(): Promise<void> {
     this.#hostRecord.stop();
     this.#infrastructure.stop();
-    this.#patientEvents.stop();
+    this.#delayedEvents.stop();
     this.#events.stop();
     this.#purges?.stop();
     this.#recorder.stop();

@@ -74,7 +74,7 @@ function isSharedByBackend({ isIdentified, refusal, lifetimeMs = 0 }: TrafficSam
   return isIdentified && refusal === '' && lifetimeMs > 0;
 }
 
-/** Content may change with time. It has, only if several clients got each version and no version came back. */
+/** Differences count as updates over time only if several clients saw each version, and no version reappeared. */
 function differsBetweenClients(responses: readonly TrafficSample[]): boolean {
   const versions = [...Map.groupBy(responses, ({ digest }) => digest).values()];
   if (versions.length === 1) return false;

@@ -26,10 +26,10 @@ export function controlSections(options: ControlSections): ControlSections {
   );
 }
 
-/** By key, `section/name`. */
+/** The controls of the configuration file, by their key `section/name`. */
 export type ConfiguredControls = ReadonlyMap<string, AccessControl>;
 
-/** Names that a class can give, as `section/name`. */
+/** The names by which a class can refer to controls, as `section/name`. */
 export function controlNames(sections: ControlSections): ReadonlySet<string> {
   return new Set(allEntries(sections, CONTROLS).map(({ key }) => key));
 }
@@ -42,15 +42,15 @@ export function controlWarnings(sections: ControlSections): readonly string[] {
   });
 }
 
-/** Files whose content is part of controls. */
+/** The files that controls read, such as lists of passwords or networks. */
 export function controlFiles(sections: ControlSections): readonly string[] {
   const files = allEntries(sections, CONTROLS).flatMap(({ config, entry }) => config.files?.(entry) ?? []);
   return [...new Set(files.filter((file) => file !== undefined))];
 }
 
 /**
- * The controls of the configuration file, with the current content of their files. If a file is unusable, the
- * control keeps its value from `before`. A control without a previous value is omitted, so its users fail
+ * Builds the controls of the configuration file from the current content of their files. If a file is unusable, the
+ * control keeps its value from `before`. A control without a previous value is omitted, so rules that use it fail
  * closed.
  */
 export function readControls(

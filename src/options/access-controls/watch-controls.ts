@@ -14,11 +14,11 @@ import {
 
 const POLL_MS = 1_000;
 
-const NOTHING: ReturnType<typeof readControls> = { controls: new Map(), problems: [] };
+const NO_CONTROLS: ReturnType<typeof readControls> = { controls: new Map(), problems: [] };
 
 /**
- * The controls of the configuration file, again whenever it or one of the files that it names has changed. What cannot be
- * used is logged, and its previous contents stay in effect.
+ * Emits the controls of the configuration file, and again whenever that file or a file that it refers to changes. A
+ * control that cannot be reloaded is logged, and its previous version stays in effect.
  */
 export function watchControls(
   sections$: Observable<ControlSections>,
@@ -33,7 +33,7 @@ export function watchControls(
         map(() => sections),
       ),
     ),
-    scan((before, sections) => readControls(sections, before.controls), NOTHING),
+    scan((before, sections) => readControls(sections, before.controls), NO_CONTROLS),
     tap(({ problems }) => {
       for (const problem of problems)
         logger.error({ problem }, 'access control not reloaded, keeping the previous version');

@@ -13,7 +13,7 @@ import { processLimits } from '../../shared/util/process/process-limits.js';
 import { defaultCacheBytes } from '../default-sizes.js';
 import { redisSection } from './redis.js';
 
-/** There must be room for some objects, and for a log of changes. */
+/** The minimum size of a disk tier, which must hold some objects and the log of changes. */
 const LEAST_BYTES = 16 * 1024 * 1024;
 
 const readBudget: Reader<number> = (given) => {
@@ -56,9 +56,9 @@ const indexSection = section(
   (given) => ({ ...(given.max_size_bytes !== undefined && { maxSizeBytes: given.max_size_bytes }) }),
 );
 
-/** A cache that policies and classes name. */
+/** A named cache that policies and classes can refer to. */
 export interface CacheOptions {
-  /** Of the whole process. */
+  /** The size for the whole process, which all workers share. */
   readonly maxSizeBytes: number;
   readonly maxObjectSizeBytes: number;
   /** The second tier. */

@@ -1,7 +1,7 @@
 import { list, section, value } from '../../shared/formats/options/fields.js';
 import { integerWithin, readText } from '../../shared/formats/options/readers.js';
 
-/** A small origin to try things with. */
+/** The built-in backend that the samples use. */
 export interface DemoOriginOptions {
   readonly address: string;
   readonly ports: readonly number[];

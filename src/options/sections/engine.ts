@@ -14,13 +14,13 @@ import {
 
 /** The threads that serve traffic. */
 export interface EngineOptions {
-  /** 0: as cores and memory allow. */
+  /** 0 derives the number from the available cores and memory. */
   readonly workers: number;
   readonly transport: 'auto' | 'epoll' | 'handle' | 'net';
   readonly memoryBudgetBytes: number;
-  /** 0: no warm-up. */
+  /** 0 disables the warm-up. */
   readonly warmUpMs: number;
-  /** 0: no load shedding. */
+  /** 0 disables load shedding. */
   readonly maxQueueDelayMs: number;
   readonly waf: {
     readonly library: string;
@@ -31,7 +31,7 @@ export interface EngineOptions {
 }
 
 export const MAX_WORKERS = 256;
-/** Less than the deadline of a call to a worker. */
+/** The warm-up must end before the main thread's call to the worker times out. */
 const MAX_WARM_UP_MS = 50_000;
 export const readTransport = oneOf(['auto', 'epoll', 'handle', 'net']);
 

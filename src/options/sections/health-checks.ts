@@ -18,7 +18,7 @@ const readPath: Reader<string> = (given) =>
     ? { value: given }
     : { problem: 'must be a path that starts with /' };
 
-/** Trickster's bounds: shorter is noise, longer is no check. */
+/** Reads an interval or timeout of a health check, within the same bounds as Trickster. */
 const readProbeTime: Reader<number> = (given) => {
   const reading = readDuration(given);
   if ('value' in reading && reading.value < 100) return { problem: 'must be at least 100ms' };
@@ -37,7 +37,7 @@ const headers = (meaning: string) =>
 
 const threshold = (meaning: string) => value(integerWithin(1, 100), { default: 3, isLive: true, meaning });
 
-/** In Trickster's words; what it has no word for is in ours. */
+/** The keys have Trickster's names, where Trickster has the setting. */
 const healthCheckSection = section(
   {
     protocol: value(oneOf(['http', 'tcp', 'grpc']), {

@@ -10,10 +10,10 @@ import {
 } from '../../shared/formats/options/readers.js';
 
 export interface IngressOptions {
-  /** Besides our own. */
+  /** Further `spec.controller` values of IngressClasses to serve, besides the gateway's own. */
   readonly controllers: readonly string[];
   readonly nginxAnnotations: boolean;
-  /** `namespace/name`. */
+  /** The ConfigMap of ingress-nginx, as `namespace/name`. */
   readonly nginxConfigMap?: string;
   readonly nginxStrict: boolean;
   readonly allowsPassthrough: boolean;

@@ -14,7 +14,7 @@ import { type IngressOptions, ingressSection } from './ingress.js';
 
 interface LeaderElectionOptions {
   readonly enabled: boolean;
-  /** Absent: the pod's. */
+  /** Defaults to the namespace of the pod. */
   readonly namespace?: string;
   readonly name: string;
   readonly leaseDurationMs: number;
@@ -57,7 +57,7 @@ const leaderElectionSection = section(
 
 export interface KubernetesOptions {
   readonly connection: { readonly inCluster?: boolean; readonly kubeconfig?: string };
-  /** `spec.controllerName` of the GatewayClasses that are ours. */
+  /** The `spec.controllerName` of the GatewayClasses that this controller serves. */
   readonly controllerName: string;
   /** Only Ingresses of this class are served. */
   readonly ingressClass?: string;
@@ -66,7 +66,7 @@ export interface KubernetesOptions {
   readonly namespaceSelector?: Readonly<Record<string, string>>;
   readonly secretNamespaces?: readonly string[];
   readonly allowedLocalNetworks: readonly string[];
-  /** `namespace/name`. */
+  /** Each Service is given as `namespace/name`. */
   readonly sharedServices: readonly string[];
   readonly allowsExternalNames: boolean;
   /** Overrides the zone that is read from this pod's own endpoint. */
@@ -77,9 +77,11 @@ export interface KubernetesOptions {
   readonly isReadOnly: boolean;
   readonly leaderElection: LeaderElectionOptions;
   readonly publishedService?: { readonly namespace: string; readonly name: string };
-  /** `defaults`, as in the ConfigMap of a GatewayClass; not checked yet. */
+  /** The unvalidated content of `defaults`, in the format of a GatewayClass's ConfigMap. */
   readonly classParameters: Readonly<Record<string, string>>;
-  /** Names a file with the secret of session persistence. The process's own, never that of a class. */
+  /**
+   * The file with the secret for session persistence. It applies to the whole process, and a class cannot override it.
+   */
   readonly stickySecretFile?: string;
 }
 

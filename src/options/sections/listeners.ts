@@ -112,7 +112,7 @@ const listenerSection = section(
   }),
 );
 
-/** Tuning of sockets: `default`, and by port for what differs there. */
+/** Socket settings: `default` for all ports, and overrides by port number. */
 export const listenersSection = named(listenerSection, {
   named: 'default or port',
   pattern: `^(?:default|${PORT})$`,

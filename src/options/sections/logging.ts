@@ -8,7 +8,7 @@ export interface LoggingOptions {
 
 const LEVELS: readonly LogLevel[] = ['trace', 'debug', 'info', 'warn', 'error', 'silent'];
 
-/** In any case, and in the words of other programs. */
+/** Reads a log level. It ignores case, and accepts the synonyms that other programs use. */
 export const readLogLevel = oneOf(
   LEVELS,
   new Map([

@@ -9,15 +9,15 @@ import {
   readText,
 } from '../../shared/formats/options/readers.js';
 
-/** The port for operators, and how the process ends. */
+/** The management port and the shutdown settings. */
 export interface ManagementOptions {
-  /** `''` is every address. */
+  /** An empty string listens on all addresses. */
   readonly address: string;
-  /** 0 lets the system choose. */
+  /** 0 selects a free port. */
   readonly port: number;
-  /** Tokens that permit changes. */
+  /** The file with the bearer tokens that authorize actions, such as purges. */
   readonly tokenFile: string | undefined;
-  /** Whether tokens of the cluster's users do. */
+  /** Whether the tokens of Kubernetes users can authorize actions too. */
   readonly kubernetesTokens: boolean;
   readonly shutdownDelayMs: number;
   readonly drainTimeoutMs: number;

@@ -3,9 +3,9 @@ import { integerWithin, readText } from '../../shared/formats/options/readers.js
 
 /** The port that Prometheus scrapes. */
 export interface MetricsOptions {
-  /** `''` is every address. */
+  /** An empty string listens on all addresses. */
   readonly address: string;
-  /** 0 lets the system choose. */
+  /** 0 selects a free port. */
   readonly port: number;
 }
 

@@ -2,7 +2,7 @@ import type { Reader } from '../../shared/formats/options/readers.js';
 import { list, section, value } from '../../shared/formats/options/fields.js';
 
 export interface PurgeOptions {
-  /** In lower case. */
+  /** The response headers that carry cache tags, in lower case. */
   readonly tagFields: readonly string[];
 }
 

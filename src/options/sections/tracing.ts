@@ -12,7 +12,7 @@ import {
 
 const COLLECTOR_PATH = '/v1/traces';
 
-/** `host:port`, as Trickster has it, or a whole address. */
+/** Reads the collector's address: `host:port` as in Trickster, or a full URL. */
 const readEndpoint: Reader<string> = (given) => {
   const problem = {
     problem: 'must be the address of a collector, such as http://collector:4318 or collector:4318',

@@ -28,7 +28,7 @@ const PROTOCOLS = {
       const origin = await StreamOrigin.start(({ socket }) => socket.end(name));
       return { port: origin.port, stop: () => origin.stop() };
     },
-    whoResponses: async (localAddress: string, port: number): Promise<string> => {
+    endpointFor: async (localAddress: string, port: number): Promise<string> => {
       const socket = connect({ host: '127.0.0.1', port, localAddress });
       const [name] = (await once(socket, 'data')) as [Buffer];
       socket.destroy();
@@ -40,7 +40,7 @@ const PROTOCOLS = {
       const origin = await UdpPeer.responding(() => Buffer.from(name));
       return { port: origin.port, stop: () => origin.close() };
     },
-    whoResponses: async (localAddress: string, port: number): Promise<string> => {
+    endpointFor: async (localAddress: string, port: number): Promise<string> => {
       const socket = createSocket('udp4');
       socket.bind(0, localAddress);
       await once(socket, 'listening');
@@ -55,7 +55,7 @@ const PROTOCOLS = {
 streamSuite('Balancing by client', ({ fixture, cleanUp }) => {
   const keyOf = (name: string): string => `Service/ns/${name}/80/relay`;
 
-  for (const [protocol, { start, whoResponses }] of Object.entries(PROTOCOLS)) {
+  for (const [protocol, { start, endpointFor }] of Object.entries(PROTOCOLS)) {
     let listener: Listener;
     let ports: Readonly<Record<string, number>>;
 
@@ -68,7 +68,7 @@ streamSuite('Balancing by client', ({ fixture, cleanUp }) => {
 
     const homes = async (): Promise<readonly string[]> => {
       const found: string[] = [];
-      for (const client of CLIENTS) found.push(await whoResponses(client, listener.port));
+      for (const client of CLIENTS) found.push(await endpointFor(client, listener.port));
       return found;
     };
 

@@ -125,7 +125,7 @@ describe('compression of responses', function () {
     await once(open, 'close');
   });
 
-  it('does not end well when the backend breaks off', async () => {
+  it('aborts the response when the backend disconnects', async () => {
     const response = await begin('/open');
     open.destroy();
     expect(await buffer(response).catch((error: unknown) => error)).to.be.instanceOf(Error);

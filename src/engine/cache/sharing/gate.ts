@@ -81,7 +81,9 @@ interface OfferedResponse extends ArrivedResponse {
   readonly requestedAtMs?: number;
 }
 
-/** These reasons come from the request, so they say nothing about the responses that other requests get. */
+/**
+ * These reasons for not storing a response lie in the request, so responses to other requests may still be storable.
+ */
 const REQUEST_REASONS: ReadonlySet<CacheReason> = new Set([
   'authorization',
   'cookie',
@@ -98,7 +100,10 @@ export function isAboutRequest(reason: CacheReason): boolean {
 
 const PRIVATE_REASONS: ReadonlySet<CacheReason> = new Set(['set-cookie', 'private', 'no-store', 'no-cache']);
 
-/** A user's own version of a page says nothing about the version that others get. */
+/**
+ * Whether a private response went to a request with credentials. The response to anonymous clients may still be
+ * storable.
+ */
 export function isForOneUser({ requester }: Pick<Sender, 'requester'>, reason: CacheReason): boolean {
   return requester.credential !== undefined && PRIVATE_REASONS.has(reason);
 }
@@ -114,7 +119,7 @@ export function permitStoring(
   if (typeof rules === 'string') return rules;
   const terms = assess(response, requester.consent, rules);
   if (typeof terms === 'string') return terms;
-  if (lacksMark(requester, response)) return 'authorization';
+  if (lacksSharingDirective(requester, response)) return 'authorization';
   if (displacesAsset(request, response)) return 'temporary-status';
   terms.isCookieless = requester.credential !== 'cookie';
   if (!requester.hasAuthorization) terms.lacksAuthorization = true;
@@ -125,14 +130,20 @@ export function permitStoring(
   return (isFresh ? terms : termsWithoutLifetime(request, response, terms)) as StoringTerms | CacheReason;
 }
 
-/** RFC 9111 §3.5. A backend that trusts the gateway's credentials may take the user from another header. */
-function lacksMark({ hasGatewayCredential }: Requester, { fields }: ArrivedResponse): boolean {
+/**
+ * RFC 9111 §3.5: a response to the gateway's own `Authorization` must allow sharing too, because the backend may take
+ * the user from another header.
+ */
+function lacksSharingDirective({ hasGatewayCredential }: Requester, { fields }: ArrivedResponse): boolean {
   return (
     hasGatewayCredential && consentRefusal(cacheControlOf(fields).directives, 'authorization') !== undefined
   );
 }
 
-/** Frameworks send personal responses with a validator and without `private`, and the validators of two users can be equal. */
+/**
+ * Decides about a response that is stale on arrival. It is normally stored only for anonymous requests: frameworks send
+ * personal responses with a validator and without `private`, and the validators of two users can be equal.
+ */
 function termsWithoutLifetime(
   { requester, store, key }: StoringRequest,
   { status, fields }: ArrivedResponse,
@@ -150,14 +161,17 @@ function termsWithoutLifetime(
   return displacesPage ? 'fragment' : { ...terms, isAnonymous: true, fragment };
 }
 
-/** With its own `stale-while-revalidate`, the backend allows serving a response unchecked, as it does with a lifetime. */
+/**
+ * Whether the backend's own `stale-while-revalidate` allows serving the response without validation, as a lifetime
+ * would.
+ */
 function allowsReuse(terms: ResponseTerms): boolean {
   return graceMs(terms, {}, 'staleWhileRevalidateMs') > 0;
 }
 
 /**
- * The error, redirect or fallback page that one variant's request gets would replace the variant index, and with it all
- * variants. Any other response is the file's new content.
+ * Whether an error, redirect or HTML fallback page would replace the variant index of an old version's immutable asset,
+ * and with it all variants. Any other response is the asset's new content.
  */
 function displacesAsset(
   { store, uriKey, plan }: StoringRequest,
@@ -182,7 +196,8 @@ function rulesFor(
   const { status } = response;
   const { cacheDirectives } = exchange;
   if (cacheDirectives?.refusal !== undefined) return cacheDirectives.refusal;
-  // Such a redirect often leads to a URL with the same key, which would then redirect to itself.
+  // The key ignores a part of the query, so the redirect's target may have the same key. A stored redirect would then
+  // loop.
   if (status > 300 && status < 400 && status !== 304 && plan.keys.ignoresPartOfQuery(exchange))
     return 'ignored-query';
   const directed = cacheDirectives?.snippet?.storing(response, uriKey.text);
@@ -191,12 +206,12 @@ function rulesFor(
   return { ...plan.rules, statusTtls: { [status]: lifetimeMs }, storesWithoutCookies: ignoresSetCookie };
 }
 
-/** The directive by which a backend keeps a response from being shared without its consent, if there is one. */
+/** Returns the first of `no-store`, `private` and `no-cache` that the response has. */
 export function restrictionOf(directives: Directives): CacheReason | undefined {
   return (['no-store', 'private', 'no-cache'] as const).find((name) => directives.has(name));
 }
 
-/** What decides whether a response is private, besides its headers. */
+/** The facts about a request that decide, with the response headers, whether its response is private. */
 export interface Recipient {
   readonly isAuthenticated: boolean;
   /** The only credential is a constant of the configuration, which names no user. */
@@ -216,7 +231,10 @@ export function isPrivate(fields: Fields, recipient: Recipient): boolean {
   return recipient.isAuthenticated && !(isShared(directives) && marksCount(fields, recipient));
 }
 
-/** For a user, `public` counts only with a lifetime from the backend. Express sends `public, max-age=0` with every file. */
+/**
+ * Whether `public` or `s-maxage` can make an authenticated user's response shared. That requires a lifetime from the
+ * backend, because Express sends `public, max-age=0` with every file.
+ */
 export function marksCount(fields: Fields, { hasGatewayCredential }: Recipient): boolean {
   return hasGatewayCredential || hasLifetime(fields);
 }
@@ -263,7 +281,10 @@ export function candidateOf(
   return undefined;
 }
 
-/** Selects the object that may replace an error, once its age has been checked. It may be one for anonymous requests. */
+/**
+ * Selects the object that may replace an error, which may be one that was stored for anonymous requests. The caller
+ * must still check its age with `permitOnError`.
+ */
 export function fallbackOf(request: ServingRequest): StoredObject | undefined {
   return request.store
     .lookup(request.key)
@@ -292,8 +313,9 @@ export function permitHit(
 }
 
 /**
- * Whether a rollout has made the response stale. It may name files that no pod has any more, so it only replaces errors.
- * Its validators are not sent: a rollback has older dates, and an `ETag` may consist of a size and a fixed build time.
+ * Whether a rollout has made the response stale. It may refer to files that no pod has any more, so it only replaces
+ * errors. It is not revalidated either: a rollback has older dates, and an `ETag` may consist of a size and a fixed
+ * build time.
  */
 function isSuperseded({ plan }: Pick<ServingRequest, 'plan'>, response: Description): boolean {
   const versions = plan.upstream?.versions;
@@ -301,41 +323,50 @@ function isSuperseded({ plan }: Pick<ServingRequest, 'plan'>, response: Descript
   const { status, terms } = response;
   // Another version may have the file.
   if (status === 404 && versions.length + (plan.siblings?.length ?? 0) > 1) return true;
-  return hasLeft(plan, terms.version) && !isAsset(response);
+  return isVersionGone(plan, terms.version) && !isAsset(response);
 }
 
-/** Open pages need the assets of their version (RFC 8246). HTML at such a URL is the fallback page of a version that lacks the file. */
+/**
+ * Whether the response is an immutable asset (RFC 8246), which pages of its version still load after a rollout. HTML at
+ * such a URL is the fallback page of a version that lacks the file.
+ */
 function isAsset(response: Description): boolean {
   const { status, fields, directives } = parsed(response);
   return status < 300 && directives.has('immutable') && !isHtml(fields);
 }
 
-/** A reload would replace the immutable asset of a version that has left with a 404, for all clients. */
+/**
+ * Whether a client's reload must be ignored. Refetching the asset of a version that no pod runs would replace it with a
+ * 404, for all clients.
+ */
 function isIrreplaceable({ plan, terms }: ServingRequest, response: Description): boolean {
   // Without a recorded version, the response may be one of the running version.
   const { version } = response.terms;
-  return terms !== NO_TERMS && version !== undefined && hasLeft(plan, version);
+  return terms !== NO_TERMS && version !== undefined && isVersionGone(plan, version);
 }
 
 /** Whether this is an immutable asset, or its variant index, that no pod sends any more. */
 export function isRetiredAsset(plan: ServingRequest['plan'], response: Description): boolean {
   const { version } = response.terms;
-  return version !== undefined && hasLeft(plan, version) && isAsset(response);
+  return version !== undefined && isVersionGone(plan, version) && isAsset(response);
 }
 
-function hasLeft({ upstream, siblings }: ServingRequest['plan'], version = ''): boolean {
+function isVersionGone({ upstream, siblings }: ServingRequest['plan'], version = ''): boolean {
   if (upstream?.versions?.includes(version) !== false) return false;
   return siblings === undefined || !isOfSibling(siblings, version);
 }
 
-/** Whether this request's revalidation could be stored. If not, it gets no stale response, and nobody waits for it. */
+/**
+ * Whether the result of this request's revalidation could be stored. If not, the request gets no stale response, and no
+ * other request waits for its fetch.
+ */
 export function mayRefresh({ requester: { consent } }: Sender, response: Description): boolean {
   return consent === undefined || consentRefusal(parsed(response).directives, consent) === undefined;
 }
 
 /**
- * Permits a response to a request that has waited since `sinceMs`. One that arrived later will do, however slow the backend
- * was: a separate fetch would be no newer, whatever the client demands.
+ * Permits a response for a collapsed request that has waited since `sinceMs`. A response that arrived after that time
+ * is acceptable at any age and with any request directives, because a separate fetch would be no newer.
  */
 export function permitCollapsed(
   request: ServingRequest,
@@ -364,7 +395,7 @@ export function permitOnError(
     : undefined;
 }
 
-/** Only for the code that receives the backend's response to this very request. */
+/** Permits a response that the backend has just sent or confirmed for this same request. No other code may call it. */
 export function permitConfirmed(stored: StoredObject): ServePermit {
   return permit(stored, 'confirmed');
 }
@@ -387,7 +418,10 @@ export function suits(request: ServingRequest, response: Description): boolean {
   );
 }
 
-/** Whether the backend can confirm a stored response for a request. Validators do not tell users apart. */
+/**
+ * Whether a stored response may be revalidated for this request. A personal one may not, because two users can have
+ * equal validators.
+ */
 export function mayValidate(request: ServingRequest, response: Description): boolean {
   const { terms } = response;
   if ((response.etag ?? response.lastModified) === undefined || isSuperseded(request, response)) return false;
@@ -396,7 +430,10 @@ export function mayValidate(request: ServingRequest, response: Description): boo
     : !isNeverFresh(terms, limitsOf(request, response, request.requester.consent));
 }
 
-/** A response without a lifetime is for anonymous requests that select the same content. */
+/**
+ * Whether a response without a lifetime is not meant for this request. It is only for anonymous requests that select
+ * the same content.
+ */
 export function isForOthers({ requester }: Sender, { terms }: Description): boolean {
   return requester.isPersonal || (terms.fragment ?? 0) !== requester.fragment;
 }
@@ -404,14 +441,17 @@ export function isForOthers({ requester }: Sender, { terms }: Description): bool
 function selects(request: ServingRequest, { key, response }: StoredObject): boolean {
   // Another thread may have put a variant index under the key since it was chosen.
   if (response.status === VARIANT_INDEX_STATUS) return false;
-  // Earlier releases stored these.
+  // The second tier may still hold a 412 or 416 that an earlier release stored.
   if (isPreconditionError(response.status)) return false;
   // The key of a variant includes the selecting headers.
   const isKeyed = request.key !== request.uriKey && key?.text === request.key.text;
   return isKeyed || isSelected(response, request.exchange.request.fields);
 }
 
-/** The table of docs/concepts/caching.md. Returns the limits within which a request may use a response, if it may at all. */
+/**
+ * Implements the table in docs/concepts/caching.md. Returns the freshness limits under which the request may use the
+ * response, or undefined if it may not use it.
+ */
 function admissionOf(
   request: ServingRequest,
   response: Description,
@@ -424,12 +464,16 @@ function admissionOf(
   if (requester.isIdentified && !isShared(parsed(response).directives)) return undefined;
   const policy = limitsOf(request, response, requester.consent);
   if (terms.isAnonymous) return admissionWithoutLifetime(request, response, policy, isForError);
-  // The response's own `stale-if-error` holds with credentials too, as long as the policy would store the response.
+  // The response's own `stale-if-error` also applies to requests with credentials, as long as the policy would store
+  // the response.
   const storing = isForError ? limitsOf(request, response, undefined) : policy;
   return !isNeverFresh(terms, storing) || allowsReuse(terms) ? policy : undefined;
 }
 
-/** Other requests than anonymous ones for the same content get the response only as a stale one. */
+/**
+ * A request that is personal, or selects other content, may get the response only in place of an error or under the
+ * backend's `stale-while-revalidate`.
+ */
 function admissionWithoutLifetime(
   request: Sender,
   response: Description,
@@ -443,12 +487,18 @@ function admissionWithoutLifetime(
   return requester.consent ? { ...policy, staleIfErrorMs: 0 } : policy;
 }
 
-/** The backend's own `stale-if-error` also covers other versions of a page. A part never stands for anything else. */
+/**
+ * Whether the response may replace an error. With the backend's own `stale-if-error`, another version of a whole page
+ * may. A page fragment (negative hash) is only for requests for that fragment.
+ */
 function mayReplaceError({ fragment = 0, staleIfErrorMs }: ResponseTerms, requester: Requester): boolean {
   return fragment === 0 || fragment === requester.fragment || (fragment > 0 && (staleIfErrorMs ?? 0) > 0);
 }
 
-/** Whether an earlier release or policy may have stored the response for credentials that now need `public`, which it lacks. */
+/**
+ * Whether a response without `public` may have been stored for credentials for which the current policy requires
+ * `public`. Records of an earlier policy or release do not rule that out.
+ */
 function needsPublic(policy: CachePolicy, response: Description): boolean {
   const { isCookieless, isAnonymous, lacksAuthorization } = response.terms;
   if (!isCookieless && excludesCookies(policy)) return !parsed(response).directives.has('public');
@@ -466,7 +516,7 @@ function excludesCookies(policy: CachePolicy): boolean {
   );
 }
 
-/** The policy, with the lifetime that the response would get if this request fetched it now, if that is shorter. */
+/** Returns the policy, limited to the lifetime that the response would get if this request fetched it now. */
 function limitsOf(
   { exchange, plan: { policy, rules } }: ServingRequest,
   response: Description,
@@ -477,7 +527,7 @@ function limitsOf(
     return policy;
   const head = parsed(response);
   const lifetimeMs = Math.min(
-    // An edit of a snippet changes the key.
+    // A snippet's lifetime cannot have changed, because editing the snippet changes the key.
     exchange.cacheDirectives?.snippet?.setsLifetime ? Infinity : (lifetimeUnder(rules, head, head) ?? 0),
     consent ? (givenLifetime(head, head) ?? 0) : Infinity,
   );

@@ -1,4 +1,7 @@
-/** The request headers that name no user. Both caches assume that any other header may carry credentials. */
+/**
+ * The request headers that identify no user. The HTTP cache and the time-series cache assume that any other header may
+ * carry credentials.
+ */
 
 /**
  * - `irrelevant`: never changes the result of a query, so it is not in the key of series
@@ -9,8 +12,9 @@ export const HEADER_ROLES = ['irrelevant', 'selecting', 'fragment'] as const;
 type HeaderRole = (typeof HEADER_ROLES)[number];
 
 /**
- * By sender. A trailing `*` matches any suffix. Only prefixes that browsers reserve have one, because a vendor can add a header
- * with an identity to its own prefix, as CloudFront did for client certificates.
+ * The headers, grouped by the software that sends them. A trailing `*` matches any suffix. It is used only for prefixes
+ * that browsers reserve, because a vendor can add an identity header to its own prefix, as CloudFront did for client
+ * certificates.
  */
 export const KNOWN_HEADERS: Readonly<Record<string, Partial<Record<HeaderRole, string>>>> = {
   HTTP: {

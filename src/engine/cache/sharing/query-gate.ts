@@ -24,8 +24,9 @@ interface QueryPlan {
 }
 
 /**
- * Permits a database query to share data, or returns why it bypasses the cache. The key holds everything that may
- * identify the client, so credentials need no `public`. It also removes what the policy strips.
+ * Permits a database query to share data, or returns why it bypasses the cache. The key includes everything that may
+ * identify the client, so a query with credentials needs no `public`. As a side effect, the parts that the policy
+ * strips are removed from the request.
  */
 export function permitQuery(exchange: Exchange, plan: QueryPlan): QueryPermit | CacheReason {
   const { request } = exchange;
@@ -45,7 +46,7 @@ export function permitQuery(exchange: Exchange, plan: QueryPlan): QueryPermit | 
 function queryBypassOf(exchange: Exchange, rules: Bypass | undefined): CacheReason | undefined {
   const bypass = bypassOf(exchange, rules);
   if (bypass !== undefined) return bypass === 'policy' || bypass === 'filter' ? bypass : 'snippet';
-  // Series are assembled from several responses, so only the plain policy can apply to them.
+  // Series are assembled from several responses, so a snippet's cache settings for one response cannot apply to them.
   const { isRefresh = false, snippetKey = '', snippet } = exchange.cacheDirectives ?? {};
   return isRefresh || snippetKey !== '' || snippet?.hasConditions === true ? 'snippet' : undefined;
 }
@@ -76,7 +77,7 @@ export function permitResult(
   return { fields: shared } as SharedResult;
 }
 
-/** Restores the permission of a stored result. Its terms show that it had one. */
+/** Restores the permission to share a stored result. The `StoringTerms` argument proves that the gate had given it. */
 export function storedResult(_terms: StoringTerms, fields: string[]): SharedResult {
   return { fields: new FieldList(fields) } as SharedResult;
 }

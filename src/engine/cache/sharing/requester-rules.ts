@@ -1,4 +1,7 @@
-/** Which cookies and headers of a request are credentials under one policy. Both caches use these rules. */
+/**
+ * Decides which cookies and headers of a request are credentials under one policy, for the HTTP cache and the
+ * time-series cache.
+ */
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import type { HeaderValue } from '../../../shared/ir/http-filter.js';
 import { anyNameTest, type NameTest } from '../../../shared/util/text/name-test.js';
@@ -18,14 +21,18 @@ export type RequesterPolicy = Pick<
 > &
   Partial<Pick<CachePolicy, 'requestHeaders' | 'cookiesRequirePublic'>>;
 
-/** These count even if a step has removed them, because it may have passed them on in another form. */
+/**
+ * These headers are credentials even if a step has removed them, because the step may have passed them on in another
+ * form.
+ */
 const CREDENTIAL_HEADERS =
   `api-key apikey cloudfront-viewer-cert-sha256 cloudfront-viewer-cert-subject proxy-authorization ssl-client-cert
   ssl-client-subject-dn x-access-token x-api-key x-auth-token x-forwarded-client-cert`.split(/\s+/);
 
 /**
- * By default, an authenticated caller stores and gets only responses that are marked as shared. `key.authenticated` moves the
- * caller to a key of its own, or to one for all authenticated callers, where no such mark is needed.
+ * Whether the caller's key differs from the anonymous one. By default it does not, and the caller stores and gets only
+ * responses with `public` or `s-maxage`. `key.authenticated` gives each user a key, or all authenticated callers one,
+ * under which those directives are not needed.
  */
 export function hasOwnKey(caller: Caller | undefined, { keyAuthenticated }: RequesterPolicy): boolean {
   const principal = caller?.principal;
@@ -33,7 +40,7 @@ export function hasOwnKey(caller: Caller | undefined, { keyAuthenticated }: Requ
   return keyAuthenticated === 'shared' || (keyAuthenticated === 'per-user' && principal !== '');
 }
 
-/** Whether all authenticated callers have one key, and this is one of them. */
+/** Whether the caller is authenticated, and the policy gives all authenticated callers one key. */
 export function sharesKey(caller: Caller | undefined, policy: RequesterPolicy): caller is Caller {
   return policy.keyAuthenticated === 'shared' && caller?.principal !== undefined;
 }
@@ -54,7 +61,7 @@ export class RequesterRules {
   readonly #isIgnored: NameTest;
   readonly #isHarmlessCookie: NameTest;
 
-  /** @param constants the headers that filters give every request. */
+  /** @param constants the headers that filters set to a fixed value on every request. */
   constructor(policy: RequesterPolicy, constants: readonly HeaderValue[] = []) {
     const { requestHeaders = [], keyIgnoredHeaders = [], keyCookies = [], bypassExceptCookies = [] } = policy;
     this.policy = policy;
@@ -73,8 +80,8 @@ export class RequesterRules {
   }
 
   /**
-   * Whether the request has or had a cookie that is neither for analytics, stripped, excepted nor in the key. The gateway's
-   * own login cookies count only under `RequirePublic`.
+   * Whether the request has or had a cookie that makes it personal. Analytics cookies do not, nor do cookies that the
+   * policy strips, excepts or has in the key. The gateway's own login cookies do so only under `RequirePublic`.
    */
   hasCookies(fields: Fields): boolean {
     if (!this.hasUnkeyed(fields, 'cookie')) return false;
@@ -84,7 +91,7 @@ export class RequesterRules {
     );
   }
 
-  /** The first header for credentials that a step has removed. */
+  /** Returns the name of the first credential header that a step has removed. */
   removedCredentialOf(exchange: Exchange): string | undefined {
     const { fields } = exchange.request;
     return CREDENTIAL_HEADERS.find(

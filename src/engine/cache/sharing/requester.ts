@@ -16,7 +16,8 @@ export function privateKeyOf({ caller, request }: Exchange, key: CacheKey, polic
   if (!caller || !hasOwnKey(caller, policy)) return key;
   if (policy.keyAuthenticated === 'shared') return cacheKeyOf(`${key.text}u`);
   const { principal, identity, credentialHeader } = caller;
-  // Credentials that only the backend checks may belong to different users of one device.
+  // An `Authorization` that only the backend checks is part of the key, because several users may share the gateway's
+  // login of one device.
   const unchecked =
     credentialHeader === 'authorization'
       ? []
@@ -26,14 +27,17 @@ export function privateKeyOf({ caller, request }: Exchange, key: CacheKey, polic
 }
 
 /**
- * A request's credentials, if its response is shared only with the backend's consent. `cookie` and `strict-authorization` are
- * under `RequirePublic`.
+ * The kind of credentials for which a response is shared only if the backend allows it explicitly (its "consent").
+ * `cookie` and `strict-authorization` occur only under `RequirePublic`.
  */
 export type Consent = 'authorization' | 'strict-authorization' | 'identity' | 'cookie';
 
-/** The sender of a request, as the request was received and as it is sent. Create it after `strip` has been applied. */
+/**
+ * Classifies the sender by the request as it was received and as it is forwarded. Create it after `strip` has been
+ * applied.
+ */
 export class Requester {
-  /** If set, the policy's lifetimes do not apply. */
+  /** If set, the response needs the backend's consent to be shared, and the policy cannot extend its lifetime. */
   readonly consent: Consent | undefined;
   readonly isIdentified: boolean;
   /** The only `Authorization` is a constant of the configuration, which names no user. */
@@ -67,7 +71,7 @@ export class Requester {
     return this.header !== undefined;
   }
 
-  /** The header that certainly makes the request a user's. `authorization` also stands for a login at the gateway. */
+  /** The header that certainly identifies a user. `authorization` also stands for a login at the gateway. */
   get credential(): 'cookie' | 'authorization' | undefined {
     this.readHeaders();
     return this.#credential;
@@ -78,13 +82,19 @@ export class Requester {
     return this.credential ?? this.#header;
   }
 
-  /** A hash of the headers that select a part or a version of a page: negative for a part, and 0 without any. */
+  /**
+   * A hash of the `fragment` headers: negative if they select a part of a page, positive if they select a version of
+   * the whole page, and 0 if there are none.
+   */
   get fragment(): number {
     this.readHeaders();
     return this.#wantsPart ? -this.#fragment : this.#fragment;
   }
 
-  /** Call it before anything that can outlive the client, whose request is then reused. */
+  /**
+   * Reads the headers once. Call it before any work that can outlive the client, because the request object is then
+   * reused.
+   */
   readHeaders(): void {
     const exchange = this.#unread;
     const rules = this.#rules;
@@ -105,7 +115,7 @@ export class Requester {
   }
 }
 
-/** The strictest rule that applies. */
+/** Returns the strictest kind of consent that the request needs. */
 function consentOf(requester: Requester, fields: Fields, rules: RequesterRules): Consent | undefined {
   if (rules.policy.cookiesRequirePublic) {
     if (rules.hasCookies(fields)) return 'cookie';

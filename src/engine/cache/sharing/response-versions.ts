@@ -1,4 +1,7 @@
-/** Names the version of a response. Two Services may use the same name, so a sibling's version includes its backend. */
+/**
+ * Determines the application version of a response. A sibling is another backend of the same rule. Two Services may use
+ * the same version name, so a sibling's version is qualified with its backend.
+ */
 import { backendNameOf } from '../../../shared/ir/upstream.js';
 import type { UpstreamTarget } from '../../pipeline/exchange/backend/upstream.js';
 import type { Exchange } from '../../pipeline/exchange/exchange.js';

@@ -16,7 +16,7 @@ import type { ResponseTerms } from './verdicts.js';
 
 export type SentResponse = Pick<ArrivedResponse, 'status' | 'fields'>;
 
-/** A new object, to which the gate adds the facts about the request. Copying it with spreads would slow down every miss. */
+/** The gate adds the facts about the request to this object in place, because copying it would slow down every miss. */
 type DraftTerms = Writable<ResponseTerms>;
 
 export interface StoringRules extends FreshnessRules {
@@ -96,10 +96,13 @@ export function assessResult(response: SentResponse): readonly string[] | CacheR
   return refusalOf(response, directives, withheld) ?? withheld;
 }
 
-/** Each reason has another fix: `defaultTTL` changes neither a lifetime of zero nor a temporary redirect. */
+/**
+ * Distinguishes the reasons for a missing lifetime, because their fixes differ: `defaultTTL` changes neither a lifetime
+ * of zero nor a temporary redirect.
+ */
 function lifetimeRefusal(status: number, givenMs: number | undefined): CacheReason {
   if (status >= 400) return 'no-lifetime';
-  // The policy's lifetime does not hold for this request.
+  // The policy gives a lifetime, but that does not apply to a request with credentials.
   if (givenMs) return 'personal';
   if (givenMs !== undefined) return 'zero-lifetime';
   return takesDefaultLifetime(status) ? 'no-lifetime' : 'temporary-status';
@@ -160,7 +163,10 @@ export function isShared(directives: Directives): boolean {
   return directives.has('public') || directives.has('s-maxage');
 }
 
-/** RFC 9111 §3.5. Backends that rely on the gateway for authentication do not mean `must-revalidate` as a mark. */
+/**
+ * Returns why the response to a request with credentials may not be shared (RFC 9111 §3.5). After a login at the
+ * gateway, `must-revalidate` does not allow sharing, because such backends do not send it for that purpose.
+ */
 export function consentRefusal(
   directives: Directives,
   consent: Consent | undefined,

@@ -5,9 +5,12 @@ import type { ResponseTerms } from './verdicts.js';
 
 const MAX_EARLIER_SCOPES = 32;
 
-/** Whose responses a policy stores, and whether that includes those of its earlier versions. */
+/**
+ * The settings of a policy that decide for which requests responses are stored. An entry from before an edit of the
+ * policy is served only if the current settings would have stored it too.
+ */
 export class StoringScope {
-  /** For `ResponseTerms.scope`. */
+  /** The value that new entries record in `ResponseTerms.scope`. */
   readonly text: string | undefined;
   readonly #policy: CachePolicy;
   #earlier: BoundedMap<boolean, string | undefined> | undefined;

@@ -11,7 +11,7 @@ type Header = readonly [name: string, value: string];
 
 /** The part of a series key that determines which requests may share data. */
 export interface Tenant {
-  /** The caller and the other headers together. */
+  /** The complete key: `callerKey` and `headers` together. */
   readonly key: string;
   /** The credentials, the authenticated user, and the headers that are always in the key. `''` if there are none. */
   readonly callerKey: string;
@@ -39,8 +39,10 @@ const ANONYMOUS: Caller = { user: '', identity: [] };
 const tenantsByPolicy = new WeakMap<CachePolicy, Tenants>();
 
 /**
- * Returns undefined for an authenticated caller without a distinct identity. Only the gate calls it.
- * @param hidden the part of the key for what steps have removed from the request.
+ * Returns the tenant of a query, or undefined for an authenticated caller without a distinct identity. Only the gate
+ * calls it.
+ *
+ * @param hidden the part of the key for the values that steps have removed from the request.
  */
 export function tenantOf(exchange: Exchange, policy: CachePolicy, hidden: string): Tenant | undefined {
   let tenants = tenantsByPolicy.get(policy);
@@ -54,12 +56,15 @@ export type TenantPolicy = RequesterPolicy & Pick<CachePolicy, 'seriesIgnoredHea
 export class Tenants {
   readonly #policy: TenantPolicy;
   readonly #headers: readonly string[];
-  /** Replaces the headers if all authenticated callers share the data. */
+  /** Used instead of `#headers` if all authenticated callers share the data. */
   readonly #sharedHeaders: readonly string[] | undefined;
   /** The policy gives these headers one value, and its header operations are part of every key. */
   readonly #constantHeaders: readonly string[];
   readonly #isIgnored: NameTest;
-  /** Data that was stored while a header was ignored must not be found once it no longer is. */
+  /**
+   * The ignored headers are part of the key, so that data stored while a header was ignored is not found after that
+   * setting changes.
+   */
   readonly #ignoredKey: string;
 
   constructor(policy: TenantPolicy) {
@@ -85,7 +90,10 @@ export class Tenants {
     return callerKey === undefined ? undefined : this.#tenantOf(exchange, { callerKey, hidden, shared });
   }
 
-  /** The key for a request that is no query. A caller without a distinct identity gets only responses that are marked as shared. */
+  /**
+   * The key for a request that is not a time-series query. A caller without a distinct identity gets only responses
+   * with `public` or `s-maxage`.
+   */
   keyOf(exchange: Exchange): string {
     const tenant = this.of(exchange, '');
     if (tenant) return tenant.key;
@@ -93,7 +101,10 @@ export class Tenants {
     return this.#tenantOf(exchange, { callerKey, hidden: '', shared: undefined }).key;
   }
 
-  /** With an `Authorization` that only the backend checks, a caller keeps its own data. */
+  /**
+   * Whether the caller shares data with all authenticated callers. A caller with an `Authorization` that only the
+   * backend checks does not.
+   */
   #isShared(exchange: Exchange): boolean {
     const { caller, backend } = exchange;
     return (
@@ -148,7 +159,10 @@ export class Tenants {
   }
 }
 
-/** The path may name a tenant. The query changes with every refresh, and adds nothing if it is that of the request. */
+/**
+ * Removes the query from a header that repeats the request's URL. The query changes with every refresh, whereas the
+ * path may identify a tenant.
+ */
 function withoutQuery(url: string, { originalPath }: Exchange): string {
   const at = url.indexOf('?');
   return at >= 0 && originalPath.endsWith(url.slice(at)) ? url.slice(0, at) : url;

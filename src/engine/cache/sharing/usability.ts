@@ -21,8 +21,8 @@ export interface FreshnessContext {
 export type StalePolicy = LifetimeLimits & Pick<CachePolicy, 'staleWhileRevalidateMs' | 'staleIfErrorMs'>;
 
 /**
- * The backend gave the response no lifetime. Frameworks send personal responses like this, with an `ETag` and without
- * `private`, so the permission to store it is no permission to share it.
+ * Whether the response has no usable lifetime. Frameworks send personal responses like this, with an `ETag` and without
+ * `private`, so such a response may be stored but not freely shared.
  */
 export function isNeverFresh(
   terms: Pick<ResponseTerms, 'lifetimeMs' | 'alwaysValidate'>,
@@ -31,7 +31,7 @@ export function isNeverFresh(
   return lifetimeMs <= 0 || terms.alwaysValidate || maxTtlMs === 0;
 }
 
-/** How long a stale response may be served by its own directive, or else by the policy. */
+/** How long a stale response may be served, according to its own directive or else the policy. */
 export function graceMs(
   terms: ResponseTerms,
   policy: StalePolicy,

@@ -1,6 +1,7 @@
 /**
- * The verdicts of the gate (`gate.ts`). Their brand exists only for the compiler. A store accepts no response without
- * {@link StoringTerms}, and nothing sends a stored response without a {@link Permit}.
+ * The verdicts of the gate (`storing-gate.ts`, `serving-gate.ts` and `query-gate.ts`). They are branded types, so only
+ * the gate can create them. A store accepts no response without {@link StoringTerms}, and nothing sends a stored
+ * response without a {@link Permit}.
  */
 import type { FieldList } from '../../pipeline/exchange/message/fields.js';
 import type { Tenant } from './tenants.js';
@@ -54,7 +55,7 @@ export type Grounds =
   | 'stale-allowed'
   /** It is stale, and may be served while it is revalidated (RFC 5861 §3). */
   | 'revalidate-behind'
-  /** It arrived after the request, for another request. */
+  /** It was fetched for another request, and arrived while this request waited. */
   | 'collapsed'
   /** The backend has sent or confirmed it for this very request. */
   | 'confirmed'
@@ -77,8 +78,8 @@ export interface QueryPermit extends Verdict {
   readonly isReload: boolean;
 }
 
-/** The permission to give the response to a query to other requests of its tenant, and to store it for them. */
+/** The permission to store the result of a query, and to share it with other requests of the same tenant. */
 export interface SharedResult extends Verdict {
-  /** The headers that they may get. */
+  /** The response headers that other requests may get. */
   readonly fields: FieldList;
 }

@@ -1,9 +1,6 @@
 /**
- * The access controls between clients and rules.
- *
- * It compiles the access controls of the configuration into the slots that the steps of rules refer
- * to. It must not depend on where a control comes from. A control that is missing or cannot be compiled
- * denies every request.
+ * Compiles the access controls of the configuration into the slots that rules refer to. It does not depend on where a
+ * control was defined. A control that is missing or cannot be compiled denies every request.
  */
 import { changedKeys } from '../../../shared/util/collections/differences.js';
 import { messageOf } from '../../../shared/util/errors.js';
@@ -14,11 +11,14 @@ import { ControlSlot, type ControlSlots } from './control-slot.js';
 type Controls = ReadonlyMap<string, PlainControl>;
 
 /**
- * The controls of one worker. Rules hold a slot for each control that they name, so a control with new content is
- * replaced there and no rule has to be compiled again.
+ * The controls of one worker. A rule holds a slot for each of its controls, so a changed control is replaced in its
+ * slot without recompiling any rule.
  */
 export class AccessControls {
-  /** Slots are never removed, because a control may return while rules still refer to it. */
+  /**
+   * A slot outlives its control, because the control may be added again while rules still refer to the slot. Only the
+   * slots of `isData` controls, which no rule refers to, are removed.
+   */
   readonly #slots = new Map<string, ControlSlot>();
   readonly #services: ControlServices;
   readonly #types: ControlTypes;
@@ -29,7 +29,9 @@ export class AccessControls {
     this.#services = { ...services, control: (key) => this.#slots.get(key)?.control };
   }
 
-  /** From now on these hold. What is the same object as before stays as it is, with all that it has counted. */
+  /**
+   * Installs the controls. Unchanged controls (the same object as before) are not recompiled, and keep their counters.
+   */
   apply(controls: Controls): void {
     if (controls === this.#controls) return;
     const changed = [...changedKeys(this.#controls, controls)].map(

@@ -1,4 +1,7 @@
-/** Compiles the list of steps that translation has computed for a rule. Nothing here changes their order. */
+/**
+ * Compiles the list of steps that translation has computed for a rule (`orderSteps`). Nothing here changes their order.
+ * The table "Order of steps" in docs/internals/data-plane.md shows that order, and which file handles each part.
+ */
 import type { HttpRule } from '../../../shared/ir/http.js';
 import {
   authenticates,
@@ -23,9 +26,9 @@ import {
 import { recordClientHeaders } from '../filters/external-auth/grpc-authorization.js';
 import type { ControlSlot, ControlSlots } from './control-slot.js';
 import { credentialsFor, identityRemoval, removalPosition, sourcesOf } from './identity-headers.js';
-import { continuing } from './interactions/edits.js';
+import { alwaysContinue } from './interactions/edits.js';
 import { StepInteractions } from './interactions/step-interactions.js';
-import { claimForListener, claimForRule, SEAL, showingTo } from './trust-steps.js';
+import { claimForListener, claimForRule, SEAL, revealCredentialsTo } from './trust-steps.js';
 import type { ExternalAuth } from '../../../shared/ir/http-filter.js';
 
 export type CompiledSteps = CompiledFilters & Pick<RuleEntry, 'claimCredentials' | 'guards'>;
@@ -84,7 +87,7 @@ function compileGuarded(rule: Rule, slots: ControlSlots, services: FilterService
     { steps, filters, compiled, authenticators, ofBackends: servicesOf(backends) },
     slots,
   );
-  // The level of each control that runs while the request has credentials.
+  // The trust level of each control that runs before the credentials are removed.
   const levels = steps
     .slice(0, steps.findIndex(({ type }) => type === 'seal') + 1)
     .map((step) => (isControl(step) ? (trustLevels[step.key] ?? 'route') : undefined));
@@ -93,8 +96,8 @@ function compileGuarded(rule: Rule, slots: ControlSlots, services: FilterService
     if (step.type === 'seal') return [SEAL, ...authenticators.map(({ releaseStep }) => releaseStep)];
     const level = levels[position];
     const removal = identityRemoval(identities, position + 1);
-    const own = [...interactions.compile(step, position), ...(removal ? [continuing(removal)] : [])];
-    return level && level !== (levels[position - 1] ?? lowest) ? [showingTo(level), ...own] : own;
+    const own = [...interactions.compile(step, position), ...(removal ? [alwaysContinue(removal)] : [])];
+    return level && level !== (levels[position - 1] ?? lowest) ? [revealCredentialsTo(level), ...own] : own;
   });
   const responseSteps = orderResponseSteps(steps).flatMap((step) => {
     if (step.type === 'seal') return [];
@@ -112,7 +115,7 @@ function compileGuarded(rule: Rule, slots: ControlSlots, services: FilterService
   };
 }
 
-/** A function of its own, because closures in `compileGuarded` would keep all its intermediate results alive. */
+/** This is a separate function, because closures in `compileGuarded` would keep all its intermediate results alive. */
 function guardsOf(controls: readonly RuleControl[], authenticators: readonly ControlSlot[]): RuleGuards {
   const names = toExactLength(controls.filter(restricts).map(({ key }) => key));
   if (authenticators.length === 0) return { names, isCredentialHeader: never, isIdentityHeader: never };
@@ -126,7 +129,7 @@ function guardsOf(controls: readonly RuleControl[], authenticators: readonly Con
 
 const never = (): boolean => false;
 
-/** Whether `compileSteps` gives two rules equal steps, without any state of their own. */
+/** Whether two rules may share one result of `compileSteps`, because their steps are equal and stateless. */
 export function mayShareSteps(a: Rule, b: Rule): boolean {
   const hasNoService = ({ backends = [] }: Rule): boolean => servicesOf(backends).length === 0;
   return (

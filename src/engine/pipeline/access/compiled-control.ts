@@ -16,25 +16,33 @@ import type { CredentialSource } from '../exchange/authentication/credentials.js
  * keeps no per-request state.
  */
 export interface CompiledControl {
-  /** The request headers in which it tells the backend who the caller is. */
+  /** The request headers in which the control passes the caller's identity to the backend. */
   readonly identityFields?: IdentityFields;
-  /** The credentials that it reads. Less trusted steps and the backend do not get them. Only for an `authenticator`. */
+  /** The credentials that an authenticator reads. They are hidden from less trusted steps and from the backend. */
   readonly credentials?: CredentialSource | undefined;
-  /** Whether it reads the caller or an identity header, and so has to run after authentication. */
+  /** Whether the control reads the caller or an identity header, and so has to run after authentication. */
   needsIdentity?(isIdentityHeader: (name: string) => boolean): boolean;
-  /** The request headers by which a limit counts. */
+  /** The request headers in the key of a rate limit. */
   readonly keyHeaders?: readonly string[];
-  /** Like `admit`, for a limit that takes its keys from an earlier state of the request. */
+  /** Like `admit`, but a rate limit takes its keys from `request`, an earlier snapshot of the request. */
   admitBy?(exchange: PipelineExchange, request: Snapshot): StepOutcome;
   /** Edits the request as a rewrite's `admit` would. It never responds, and has no other effect. */
   edit?(exchange: PipelineExchange): void;
-  /** The headers that a rewrite changes. Undefined if they are unknown, or it changes more than headers. */
+  /** The headers that a rewrite changes. Undefined if they are unknown, or if the rewrite changes more than headers. */
   readonly editedHeaders?: readonly string[] | undefined;
-  /** Like a filter's `admit`. Where that would respond or fail, it only returns `SUSPENDED` unless `isFinal` is true. */
+  /**
+   * A trial run of a TricksterFilter's `admit`. If the filter would respond or fail and `isFinal` returns false,
+   * nothing is sent and the result is `SUSPENDED`.
+   */
   attempt?(exchange: PipelineExchange, isFinal: () => boolean): StepOutcome;
-  /** Whether it has allowed the request for a path that it treats differently from the current one. */
+  /**
+   * Whether the path has changed, since the control allowed the request, to one that the control treats differently.
+   */
   guardsNewPath?(exchange: StepExchange): boolean;
-  /** Whether it sends the request to a backend of its own. Less trusted steps then cannot change the URL. */
+  /**
+   * Whether the control sends the request to its own backend (`proxy_pass`). Less trusted steps then cannot change the
+   * URL.
+   */
   ownsBackend?(exchange: PipelineExchange): boolean;
   /** Allows the request, responds to it, or suspends it until an external check completes. */
   admit(exchange: PipelineExchange): StepOutcome;
@@ -51,10 +59,16 @@ export interface CompiledControl {
   close?(): void;
 }
 
-/** An access control in a worker. Messages cannot carry a class that hides its text, so its secrets are plain strings. */
+/**
+ * An access control as a worker receives it. Secrets are plain strings, because a message between threads cannot carry
+ * the class that hides them.
+ */
 export type PlainControl<C extends AccessControl = AccessControl> = Revealed<C>;
 
-/** A control adds here what all its instances in a worker share, and its registry provides that. */
+/**
+ * The services that controls get. A type of control adds the state that its instances in a worker share, and the
+ * registry of controls provides that state.
+ */
 // eslint-disable-next-line @typescript-eslint/no-empty-object-type -- filled by declaration merging
 export interface ControlServices extends EngineServices {}
 
@@ -75,9 +89,12 @@ export interface EngineServices {
 
 /** How workers run one type of control. Its position in a rule follows from its definition. */
 export interface ControlStep<C extends AccessControl = AccessControl> {
-  /** It changes the responses to allowed requests: all of them, or only those of backends. */
+  /** Set if the control changes the responses to allowed requests: all of them, or only those of backends. */
   readonly responds?: 'always' | 'from-backends';
-  /** No rule refers to it, and its key may change with its content, so its slot is removed with it. */
+  /**
+   * The control only holds data for other controls. No rule refers to it, and its key may change with its content, so
+   * its slot is removed with it.
+   */
   readonly isData?: boolean;
   /** Throws if the control cannot be used. All workers share the `memory` of `createMemory` and the `pool` of `createPool`. */
   compile(
@@ -90,15 +107,15 @@ export interface ControlStep<C extends AccessControl = AccessControl> {
   createMemory?(control: PlainControl<C>, previous?: SharedArrayBuffer): SharedArrayBuffer | undefined;
   /** Runs on the main thread for the first control of this type. All controls of the type share the result. */
   createPool?(): SharedArrayBuffer;
-  /** Whether the memory of a control that is no longer served is kept, as `previous` for its return. */
+  /** Whether to keep the memory of a removed control, and pass it as `previous` if the control is added again. */
   retainsMemory?(memory: SharedArrayBuffer): boolean;
   /** Runs on the main thread when a worker has died with requests in progress. */
   onWorkerLost?(memory: SharedArrayBuffer): void;
 }
 
-/** The types of controls. The engine imports none of them, and gets them from whatever composes it. */
+/** The registry of control types. The engine imports no control, so `app/workers` supplies this. */
 export interface ControlTypes {
   readonly stepOf: (control: Pick<AccessControl, 'type'>) => ControlStep;
-  /** The credentials that browsers send to every host of a domain, also to one that has no authenticator. */
+  /** The credentials that browsers send to every host of a domain, including hosts without an authenticator. */
   readonly domainCredentials: CredentialSource;
 }

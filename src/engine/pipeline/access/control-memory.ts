@@ -1,6 +1,6 @@
 /**
- * Shared memory in which controls count across all workers. The main thread allocates it when a control is
- * added or changed, and sends it with the control. Each worker looks it up by the control.
+ * Shared memory for the counters that a control keeps across all workers. The main thread allocates it when a control
+ * is added or changed, and sends it to the workers with the control.
  */
 import type { ControlStep, PlainControl } from './compiled-control.js';
 
@@ -10,7 +10,7 @@ const NO_MEMORY = new SharedArrayBuffer(0);
 const joined = new WeakMap<PlainControl, ControlMemory>();
 const privatePools = new Map<ControlStep, SharedArrayBuffer>();
 
-/** Makes this thread keep the control's counts in `memory` and `pool`. */
+/** Registers the shared memory that this thread uses for the control's counters. */
 export function joinControlMemory(
   control: PlainControl,
   memory: SharedArrayBuffer,
@@ -19,7 +19,7 @@ export function joinControlMemory(
   joined.set(control, [memory, pool]);
 }
 
-/** Returns private memory if no other thread knows the control. */
+/** Returns the registered shared memory of the control. Without any, it allocates memory for this thread alone. */
 export function memoryOfControl(control: PlainControl, step: ControlStep): ControlMemory {
   const shared = joined.get(control);
   if (shared) return shared;

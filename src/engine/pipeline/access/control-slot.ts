@@ -3,7 +3,7 @@ import { CONTINUE, RESPONDED, type StepOutcome } from '../exchange/steps/step-ou
 import type { ResponseHead } from '../exchange/message/heads.js';
 import type { CompiledControl, ControlTypes } from './compiled-control.js';
 
-/** Where the steps of a rule find its controls, by key. */
+/** Looks up the controls of a rule by key. */
 export interface ControlSlots extends Pick<ControlTypes, 'domainCredentials'> {
   readonly slotOf: (key: string) => ControlSlot;
   /** Empty if the type of the control leaves responses unchanged. */

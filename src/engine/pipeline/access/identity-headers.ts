@@ -17,19 +17,22 @@ import { IdentityFields } from '../exchange/message/identity-fields.js';
 import type { CompiledControl } from './compiled-control.js';
 import { isForwardingHeader } from '../exchange/client-address/resolve-client.js';
 
-/** An authenticator. Its control may be replaced while the rule stays. */
+/** An authenticator that sets identity headers. Its control may be replaced without recompiling the rule. */
 export interface IdentitySource {
   readonly slot: { readonly control: Pick<CompiledControl, 'identityFields' | 'release'> | undefined };
   readonly owner: TrustLevel;
-  /** The step before which its headers are removed. Default: the first. */
+  /** The index of the step before which the identity headers are removed. Default: 0. */
   readonly position?: number;
-  /** Its service may get the client's values of its headers, because no more trusted step can delete them. */
+  /**
+   * The authentication service may see the client's values ("claims") of its own identity headers, because no more
+   * trusted step can delete them.
+   */
   readonly keepsClaims?: boolean;
 }
 
 /**
- * Removal waits for the header ACLs, snippets and services of more trusted owners. Otherwise a route could hide any header
- * from them by calling it an identity.
+ * Identity headers are removed after the header ACLs, snippets and services of more trusted owners have run. Otherwise
+ * a route could hide any header from those steps by declaring it an identity header.
  *
  * @param earlier the steps before the authenticator.
  */
@@ -49,7 +52,8 @@ export function sourcesOf(
   const position = removalPosition(steps, 'route');
   const hasService = controlsOf(steps).some((step) => authenticates(step) && step.isSelfContained !== true);
   const ofServices = services.flatMap(({ allowedRequestHeaders, allowedResponseHeaders }, index) => {
-    // The service verifies and replaces a header in both lists. An earlier one may have to verify a key or token.
+    // Two kinds of headers are not removed: those in both lists, which the service verifies and replaces, and
+    // credentials that an earlier service may have to verify.
     const fields = new IdentityFields(allowedResponseHeaders, [...allowedRequestHeaders, 'x-api-key']);
     const isNeeded = (name: string): boolean =>
       isCredentialName(name) &&
@@ -62,13 +66,18 @@ export function sourcesOf(
   ];
 }
 
-/** The services of a listener verify the client's keys and tokens before a later authenticator replaces them. */
+/**
+ * Marks the keys and tokens that a listener's ExternalAuth verifies as credentials, so that they are not removed as the
+ * identity headers of a later authenticator.
+ */
 export function credentialsFor(services: readonly ExternalAuth[], owner: TrustLevel): IdentitySource {
   const names = services.flatMap((one) => one.allowedRequestHeaders).filter(isCredentialName);
   return { slot: { control: { identityFields: new IdentityFields([], names) } }, owner };
 }
 
-/** Removes the headers that are due before the step at `at`. */
+/**
+ * Returns a function that removes the identity headers whose removal position is `at`, or undefined if there are none.
+ */
 export function identityRemoval(
   all: readonly IdentitySource[],
   at = 0,
@@ -87,12 +96,12 @@ export function identityRemoval(
       controls = all.map(({ slot }) => slot.control);
     }
     for (const name of names) {
-      // A listener's filter, or the rule before a rewrite, may have verified it.
+      // Keep a header that a listener's filter, or the rule before a reroute, has verified.
       const isVerified = caller?.identity.some(
         (text, index) => index % 2 === 0 && withHyphens(text) === name,
       );
       if (isVerified === true) continue;
-      // A rewrite may have led here from a rule with other authenticators.
+      // Drop a client's value that was saved for the authenticator of another rule, before a reroute.
       if (!claimed.includes(name)) exchange.history?.claims?.remove(name);
       else
         for (const value of request.fields.getAll(name))
@@ -102,17 +111,24 @@ export function identityRemoval(
   };
 }
 
-/** A service could mistake the client's value for the result of another authenticator that sets the same header. */
+/**
+ * Whether the client's value of a header is saved for the service that returns this header. It is not if another
+ * authenticator sets the header too, because the service could mistake the client's value for that result.
+ */
 function isForOwnService(sources: readonly IdentitySource[], name: string): boolean {
   const [only, other] = sources.filter(({ slot }) => slot.control?.identityFields?.has(name));
   return !other && only?.keepsClaims === true && only.slot.control?.identityFields?.isReturned(name) === true;
 }
 
-/** Credentials stay for their authenticator, and so do the forwarding headers, which the gateway has checked itself. */
+/**
+ * The identity headers to remove up to position `at`. Credentials are kept for their authenticator. Forwarding headers
+ * are kept because the gateway has already checked them.
+ */
 function namesDueBy(sources: readonly IdentitySource[], at: number): readonly string[] {
   return sources.flatMap(({ slot: { control }, owner, position = 0 }) => {
     if (position > at) return [];
-    // A less trusted owner cannot keep a header by calling it a credential, except on paths that are exempt.
+    // A less trusted owner cannot prevent the removal by declaring the header a credential, unless the control has
+    // `release`, which removes the header on exempt paths.
     const lowest = control && 'release' in control ? 0 : TRUST_LEVELS.indexOf(owner);
     const readers = sources.filter((other) => TRUST_LEVELS.indexOf(other.owner) >= lowest);
     return (control?.identityFields?.names ?? [])

@@ -1,4 +1,4 @@
-/** Runs the controls of a rule at their trust levels, so that none has to check what it may see. */
+/** Hides credentials from the steps of less trusted owners, so that no control has to check what it may see. */
 import { TRUST_LEVELS, type TrustLevel } from '../../../shared/ir/request-order.js';
 import { Credentials, type CredentialSource } from '../exchange/authentication/credentials.js';
 import { CONTINUE } from '../exchange/steps/step-outcome.js';
@@ -13,7 +13,11 @@ interface RuleTrust {
   readonly skipped: readonly ControlSlot[];
 }
 
-/** @param level the level at which the steps of the rule begin. */
+/**
+ * Returns a function that registers the credentials of the rule's authenticators, each with its trust level.
+ *
+ * @param level the trust level of the rule's first steps.
+ */
 export function claimForRule(
   level: TrustLevel,
   { trustLevels, authenticators, skipped }: RuleTrust,
@@ -52,8 +56,9 @@ export function claimForListener(
 }
 
 /**
- * Discards the step's change of the URL if one of the `trusted` controls sends the request to its own backend. That
- * control has checked the URL, and may add credentials for a backend to which the step's owner has no access.
+ * Wraps a step so that its change of the URL is discarded if one of the `trusted` controls sends the request to its own
+ * backend. That control has checked the URL, and may add credentials for a backend to which the step's owner has no
+ * access.
  */
 export function keepingUrlOf(trusted: readonly ControlSlot[], step: RequestStep): RequestStep {
   if (trusted.length === 0) return step;
@@ -69,7 +74,7 @@ export function keepingUrlOf(trusted: readonly ControlSlot[], step: RequestStep)
   };
 }
 
-export function showingTo(level: TrustLevel): RequestStep {
+export function revealCredentialsTo(level: TrustLevel): RequestStep {
   return {
     run: ({ credentials }) => {
       credentials?.showTo(level);
@@ -78,6 +83,7 @@ export function showingTo(level: TrustLevel): RequestStep {
   };
 }
 
+/** Removes the credentials that the backend must not get. No later step sees them. */
 export const SEAL: RequestStep = {
   run: ({ credentials }) => {
     credentials?.seal();
@@ -85,7 +91,10 @@ export const SEAL: RequestStep = {
   },
 };
 
-/** A redirect must keep a token in the URL, because the client repeats the request with the new one. */
+/**
+ * Limits a credential source to headers. A token in the URL must survive a redirect, because the client repeats the
+ * request with the new URL.
+ */
 function inHeaders(source: CredentialSource | undefined): CredentialSource | undefined {
   const strip = source?.stripOwn ?? source?.strip;
   return (

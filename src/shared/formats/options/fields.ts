@@ -22,17 +22,17 @@ import type { Reader } from './readers.js';
 /** The documentation of a key. */
 export interface FieldFacts {
   readonly meaning: string;
-  /** As it would stand in the file. A key without one may be left out. */
+  /** The default, as it would be written in the file. A key without a default is optional. */
   readonly default?: unknown;
-  /** What holds without the key, in words, where the default does not say it. */
+  /** Describes the behavior without the key, if no default value expresses it. */
   readonly otherwise?: string;
-  /** A change takes effect while the process runs; else it waits for a restart. */
+  /** True if a change applies without a restart. */
   readonly isLive?: boolean;
 }
 
 const OPTION_VALUE = 'OptionValue';
 
-/** A key whose value is no section. */
+/** The schema of a key that has a value, as opposed to a section. */
 export interface ValueSchema<T = unknown> extends TSchema {
   [Kind]: typeof OPTION_VALUE;
   static: unknown;
@@ -45,12 +45,12 @@ export function isValueSchema(schema: TSchema): schema is ValueSchema {
 
 TypeRegistry.Set<ValueSchema>(OPTION_VALUE, (schema, value) => 'value' in schema.read(value));
 
-/** A key with one value. */
+/** Defines a key with a single value. */
 export function value<T>(read: Reader<T>, facts: FieldFacts): TTransform<ValueSchema<T>, T> {
   const schema: ValueSchema<T> = { ...facts, read, [Kind]: OPTION_VALUE, static: undefined, params: [] };
   return decoded(schema, (given) => {
     const reading = read(given);
-    if ('problem' in reading) throw new Error(reading.problem); // only what was checked is decoded
+    if ('problem' in reading) throw new Error(reading.problem); // Values are validated before they are decoded.
     return reading.value;
   });
 }
@@ -62,7 +62,7 @@ export function list<S extends TSchema>(
   return Type.Array(element, facts);
 }
 
-/** A section with these keys and no others, and what the product makes of it. */
+/** Defines a section that allows only these keys, and the function that decodes it. */
 export function section<P extends TProperties, D>(
   properties: P,
   decode: (given: StaticDecode<TObject<P>>) => D,
@@ -72,30 +72,30 @@ export function section<P extends TProperties, D>(
 }
 
 export interface NameFacts {
-  /** How names look; absent: any will do. */
+  /** The pattern that names must match. By default, any name is valid. */
   readonly pattern?: string;
-  /** What a name is, for the documentation: `caches.<name>`. */
+  /** The placeholder for the name in the documentation: `caches.<name>`. */
   readonly named: string;
   /** Describes a valid name, for the error message about an invalid one. */
   readonly mustBe?: string;
-  /** Names to compare a wrong one with. */
+  /** Valid names to suggest for a misspelled one. */
   readonly likely?: readonly string[];
   readonly default?: unknown;
   readonly meaning?: string;
   readonly otherwise?: string;
-  /** Likewise, for everything below. */
+  /** True if changes to the entries apply without a restart. */
   readonly isLive?: boolean;
-  /** Names that wait for a restart nevertheless. */
+  /** The entries that need a restart despite `isLive`. */
   readonly fixed?: readonly string[];
 }
 
-/** Sections or values under names that the user chooses. */
+/** Defines a map of sections or values, whose names the user chooses. */
 export function named<S extends TSchema>(element: S, facts: NameFacts): TRecord<TString, S> {
   const { pattern = '^.*$', ...rest } = facts;
   return Type.Record(Type.String({ pattern }), element, { ...rest, additionalProperties: false });
 }
 
-/** The schema of a key of a section, or of what is under a name. */
+/** Returns the schema of one member of a section or of a map. */
 export function memberOf(schema: TSchema, key: string): TSchema | undefined {
   if (TypeGuard.IsObject(schema)) {
     return Object.hasOwn(schema.properties, key) ? schema.properties[key] : undefined;

@@ -3,13 +3,13 @@ import ipaddr from 'ipaddr.js';
 import { parseDuration } from '../../util/text/duration.js';
 import { parseSize } from '../../util/text/size.js';
 
-/** What a value of the file means, or what it must be instead. */
+/** A decoded value, or a description of the expected value. */
 export type Reading<T> = { readonly value: T } | { readonly problem: string };
 
-/** Reads a value as YAML gives it. */
+/** Decodes a value from the YAML parser. */
 export type Reader<T> = (given: unknown) => Reading<T>;
 
-/** Milliseconds. */
+/** Reads a duration in milliseconds. */
 export const readDuration: Reader<number> = (given) =>
   orProblem(
     typeof given === 'string' ? parseDuration(given) : undefined,
@@ -26,7 +26,7 @@ export const readTimeLimit: Reader<number> = (given) => {
   return { value: reading.value === 0 ? NO_LIMIT_MS : Math.min(reading.value, NO_LIMIT_MS) };
 };
 
-/** Bytes, from `least` on: -1 stands for "no limit" where it is allowed. */
+/** Reads a size of at least `least` bytes. Where -1 is allowed, it means no limit. */
 export function sizeFrom(least: number): Reader<number> {
   const problem = `must be a size, such as 512Mi, 10MB or 10485760 (bytes)${least < 0 ? '; -1 is no limit' : ''}`;
   return (given) => {
@@ -50,7 +50,7 @@ export function integerWithin(least: number, most: number): Reader<number> {
   };
 }
 
-/** A number from 0 to 1. */
+/** Reads a number from 0 to 1. */
 export const readShare: Reader<number> = (given) => {
   const text = plainText(given);
   const number = text === '' ? NaN : Number(text);
@@ -74,7 +74,7 @@ export const readText: Reader<string> = (given) =>
 export const readName: Reader<string> = (given) =>
   given === '' ? { problem: 'must not be empty' } : readText(given);
 
-/** One of some words, in any case; `synonyms` are other words for them. */
+/** Reads an enum value or one of its `synonyms`, ignoring case. */
 export function oneOf<const W extends string>(
   words: readonly W[],
   synonyms: ReadonlyMap<string, W> = new Map(),
@@ -96,7 +96,7 @@ function orProblem<T>(value: T | undefined, problem: string): Reading<T> {
   return value === undefined ? { problem } : { value };
 }
 
-/** Numbers are often in quotes: templates write them so. */
+/** Returns a scalar as text. Templates often quote numbers, so both forms are accepted. */
 function plainText(given: unknown): string {
   return typeof given === 'string' || typeof given === 'number' ? String(given).trim() : '';
 }

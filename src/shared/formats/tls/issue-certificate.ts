@@ -28,8 +28,9 @@ export interface IssuedCertificate {
 }
 
 /**
- * Makes a key pair and a certificate for it (RFC 5280), signed by `issuer` or by itself. For certificates of
- * examples and tests: names are ASCII, nothing is revocable, keys are P-256 or RSA 2048.
+ * Makes a key pair and a certificate for it (RFC 5280), signed by `issuer` or by itself. It issues the fallback
+ * certificate, and those of the startup self-test, the warm-up and the samples. Names must be ASCII, keys are P-256 or
+ * RSA 2048, and nothing can be revoked.
  */
 export function issueCertificate(request: CertificateRequest, issuer?: IssuedCertificate): IssuedCertificate {
   const pair =

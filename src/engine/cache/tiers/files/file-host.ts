@@ -41,7 +41,7 @@ const RESERVE_PAUSE_MS = 50;
 interface Worker {
   readonly channel: ThreadChannel;
   readonly counts: ConnectionCounts;
-  /** How often the worker has opened each file. */
+  /** The reference counts of this worker's open files. */
   readonly open: Map<number, number>;
 }
 
@@ -208,6 +208,7 @@ export class FileHost {
     if (!bytes) return;
     const reference = new BodyReference(bytes);
     const { file: id } = reference;
+    // `undefined` means that the file could not be checked. It is not served now, but neither is it discarded.
     const isIntact = await this.#verifier
       .verify(file, (verified) => {
         reference.update(verified < VERIFIED_FIRST_BYTES ? 0 : verified, GROWING);

@@ -1,4 +1,7 @@
-/** What ExternalAuth checks first on a rule with TricksterFilters: a copy without what the filters of policies have set. */
+/**
+ * Builds the request for the first call of ExternalAuth on a rule with TricksterFilters. It is a copy without the
+ * values that the filters of policies have set.
+ */
 import { isVerifiedHeader } from '../../exchange/authentication/caller.js';
 import {
   copyHeaders,
@@ -25,7 +28,10 @@ export function firstRequest(exchange: PipelineExchange): PlainRequestHead {
   return request;
 }
 
-/** What the filters have removed stays hidden, except for credentials that only the route's own filters have touched. */
+/**
+ * Reverts what the filters have added or changed. Removed values stay hidden, except for credentials that only the
+ * route's own filters have edited.
+ */
 function revertAdditions(exchange: PipelineExchange, edits: readonly Edit[]): void {
   if (edits.length === 0) return;
   const { request, caller } = exchange;

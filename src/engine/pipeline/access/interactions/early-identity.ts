@@ -1,6 +1,7 @@
 /**
- * A TricksterFilter that precedes ExternalAuth may need its result. Such a run is discarded: the service is called ahead
- * of its turn, and the filter runs again with the identity. At its own position, ExternalAuth reuses the verdict.
+ * A TricksterFilter that precedes ExternalAuth may read the identity that the service returns. The filter's run is then
+ * discarded, the service is called early, and the filter runs again with the identity. At its own position,
+ * ExternalAuth reuses the verdict.
  */
 import type { RuleControl } from '../../../../shared/ir/request-order.js';
 import { type Denial, UNCHANGED, type Verdict } from '../../exchange/authentication/authenticator.js';
@@ -15,10 +16,13 @@ import { maySetHeader } from '../identity-headers.js';
 import { checkpoint, revertHeaders } from './edits.js';
 import { EarlyReads, type Edit, historyOf } from '../../exchange/steps/step-history.js';
 
-/** An ExternalAuth of the rule that follows a filter. */
+/** An ExternalAuth filter that runs after a TricksterFilter. */
 export interface LaterService {
   readonly authorization: ExternalAuthorization;
-  /** Applies the edits of the steps in between, and returns what the service checks. Undefined if it must not be called. */
+  /**
+   * Applies the edits of the steps between the TricksterFilter and the service, and returns the request for the
+   * service. Returns undefined if the service must not be called.
+   */
   readonly preview: (exchange: PipelineExchange) => PlainRequestHead | undefined;
 }
 
@@ -32,7 +36,11 @@ interface EarlyCall {
 
 const earlyCalls = new WeakMap<PipelineExchange, EarlyCall>();
 
-/** @param wrap adds what every run of the filter needs. */
+/**
+ * Returns the steps for the first run of a TricksterFilter and for its repetition with the identity.
+ *
+ * @param wrap is applied to both runs.
+ */
 export function withIdentity(
   { owner, isListed }: RuleControl,
   slot: ControlSlot,
@@ -41,13 +49,14 @@ export function withIdentity(
 ): readonly RequestStep[] {
   const attempt = (isFinal: (exchange: PipelineExchange) => boolean): RequestStep =>
     wrap(
-      watching({
+      recordingReads({
         run: (exchange) => slot.control?.attempt?.(exchange, () => isFinal(exchange)) ?? slot.run(exchange),
       }),
     );
   const [next] = later;
   if (!next) return [attempt(() => true)];
-  // Only the filter of a route's policy needs a login to respond.
+  // A filter in a route's policy may respond only to an authenticated request. Other filters may respond to any
+  // request.
   const needsLogin = owner === 'route' && isListed !== true;
   const first = attempt((exchange) => owner !== 'route' || (!needsLogin && !readsIdentity(exchange, later)));
   const second = attempt((exchange) => !needsLogin || !earlyCalls.get(exchange)?.denial);
@@ -75,7 +84,10 @@ export function withIdentity(
   return [{ run: runFirst }, { run: runAgain }];
 }
 
-/** Called at the position of ExternalAuth, which must not get its own headers. */
+/**
+ * Removes the result of an early call when ExternalAuth is reached, so that the service does not receive its own
+ * identity headers.
+ */
 export function withdrawEarlyIdentity(exchange: PipelineExchange): void {
   const call = earlyCalls.get(exchange);
   if (!call) return;
@@ -85,8 +97,11 @@ export function withdrawEarlyIdentity(exchange: PipelineExchange): void {
   if (call.edit) revertHeaders(exchange.request.fields, call.edit, (name) => written.includes(name));
 }
 
-/** Records what the step reads. ExternalAuth fails closed if it contradicts that. */
-export function watching(step: RequestStep): RequestStep {
+/**
+ * Records the headers that the step reads. If ExternalAuth later returns other values for them, the request fails
+ * closed.
+ */
+export function recordingReads(step: RequestStep): RequestStep {
   return {
     run: (exchange) => {
       const history = historyOf(exchange);
@@ -109,7 +124,10 @@ function readsIdentity({ history }: PipelineExchange, later: readonly LaterServi
   );
 }
 
-/** Never denies: a listed filter may still respond without a login. */
+/**
+ * Calls the services early. A denial is only recorded, because a filter that the rule lists may still respond without a
+ * login.
+ */
 async function callEarly(
   exchange: PipelineExchange,
   checks: readonly (readonly [ExternalAuthorization, PlainRequestHead | undefined])[],

@@ -19,7 +19,7 @@ import { PlainRequestHead } from '../../exchange/message/heads.js';
 import type { ControlSlot } from '../control-slot.js';
 import { type Edit, historyOf } from '../../exchange/steps/step-history.js';
 
-export function continuing(run: (exchange: PipelineExchange) => void): RequestStep {
+export function alwaysContinue(run: (exchange: PipelineExchange) => void): RequestStep {
   return {
     run: (exchange) => {
       run(exchange);
@@ -53,8 +53,8 @@ export function checkpoint(exchange: PipelineExchange): () => void {
   };
 }
 
-/** Calls `finish` unless the step has responded. */
-function comparing(
+/** Runs the step, and then calls `finish` with a snapshot of the request before it, unless the step has responded. */
+function withSnapshot(
   step: RequestStep,
   finish: (exchange: PipelineExchange, before: Snapshot) => void,
 ): RequestStep {
@@ -68,8 +68,12 @@ function comparing(
   };
 }
 
-/** @param written the headers that the step always sets or removes. */
-export function recording(
+/**
+ * Records the step's edits in the exchange's history, so that a later step can revert them.
+ *
+ * @param written the headers that the step always sets or removes.
+ */
+export function recordingEdits(
   step: RequestStep,
   policyOwner?: TrustLevel,
   written: readonly string[] = [],
@@ -78,7 +82,7 @@ export function recording(
     historyOf(exchange).isListedStep = policyOwner === undefined;
     return step.run(exchange);
   };
-  return comparing({ run }, (exchange, before) => {
+  return withSnapshot({ run }, (exchange, before) => {
     const history = historyOf(exchange);
     history.isListedStep = false;
     history.written = [...history.written, ...written];
@@ -86,8 +90,11 @@ export function recording(
   });
 }
 
-/** In the rule to which a snippet sends the request, the path and host are already the result of the rewrite. */
-export function movingOnce(key: string, step: RequestStep): RequestStep {
+/**
+ * Lets a rewrite change the path and host only once. After a snippet has rerouted the request, they are already
+ * rewritten.
+ */
+export function rewritingUrlOnce(key: string, step: RequestStep): RequestStep {
   return {
     run: (exchange) => {
       if (exchange.isFirstPass(key)) return step.run(exchange);
@@ -102,9 +109,12 @@ export function movingOnce(key: string, step: RequestStep): RequestStep {
   };
 }
 
-/** If a snippet sends the request to another rule, the step runs again there, and needs what it has deleted. */
+/**
+ * Undoes the step's header edits and removals if a snippet reroutes the request, because the step runs again in the new
+ * rule and needs its original input.
+ */
 export function undoneOnReroute(step: RequestStep): RequestStep {
-  return comparing(step, (exchange, before) => {
+  return withSnapshot(step, (exchange, before) => {
     const history = historyOf(exchange);
     const after = snapshotOf(exchange.request);
     const undo = (request: Snapshot): void => {
@@ -115,7 +125,7 @@ export function undoneOnReroute(step: RequestStep): RequestStep {
   });
 }
 
-/** Leaves the headers that another step has changed since. */
+/** Reverts the header changes of an edit, except for headers that another step has changed since. */
 export function revertHeaders(
   fields: Fields,
   { before, after }: Edit,
@@ -127,7 +137,10 @@ export function revertHeaders(
   copyHeaders(before.fields, fields, names);
 }
 
-/** A limit counts by the headers as they were before filters changed them, and by what prechecks have hidden. */
+/**
+ * Runs a rate limit on the headers as they were before filters changed them, including the values that prechecks have
+ * hidden.
+ */
 export function withoutFilterEdits(limit: ControlSlot): RequestStep {
   return {
     run: (exchange) => {
@@ -135,7 +148,7 @@ export function withoutFilterEdits(limit: ControlSlot): RequestStep {
       if (!history || !limit.control?.admitBy) return limit.run(exchange);
       const isIdentity = (name: string): boolean =>
         isVerifiedHeader(caller, name) || rule?.guards?.isIdentityHeader(name) === true;
-      // A copy, because the error page of a refusal must not get a removed key.
+      // Use a copy, because the error page Service of a denial must not get a key that a filter has removed.
       const request = snapshotOf(exchange.request);
       for (const edit of history.edits) revertHeaders(request.fields, edit, isIdentity);
       if (history.prechecked) restore(request, history.prechecked);
@@ -149,16 +162,19 @@ export function replacedHeaders(filter: HttpFilter): readonly string[] {
   return [...filter.set.map(({ name }) => name), ...filter.remove].map((name) => name.toLowerCase());
 }
 
-/** A rule's modifier overrides the rewrite of a policy, also if that rewrite has waited for a TricksterFilter. */
+/**
+ * Wraps a policy's rewrite so that the edits of the rule's `filter` take precedence, even if the rewrite runs later
+ * because it follows a TricksterFilter.
+ */
 export function keepingEditsOf(filter: HttpFilter, step: RequestStep): RequestStep {
   if (filter.type === 'rewrite')
-    return comparing(step, ({ request }) => {
+    return withSnapshot(step, ({ request }) => {
       request.authority = filter.hostname ?? request.authority;
     });
   if (filter.type !== 'request-headers') return step;
   const names = replacedHeaders(filter);
   const added = filter.add.map(({ name, value }) => [name.toLowerCase(), value] as const);
-  return comparing(step, ({ request: { fields } }, before) => {
+  return withSnapshot(step, ({ request: { fields } }, before) => {
     copyHeaders(before.fields, fields, names);
     for (const [name, value] of added)
       if (before.fields.getAll(name).join().includes(value) && !fields.getAll(name).join().includes(value))

@@ -1,4 +1,7 @@
-/** The additional, early run of a TricksterFilter in front of the steps of a less trusted owner. */
+/**
+ * A precheck is an additional, early run of a TricksterFilter, before the steps of a less trusted owner. It may deny
+ * the request, and it hides the values that the filter removes. Its other edits are discarded.
+ */
 import type { RuleControl } from '../../../../shared/ir/request-order.js';
 import { type Caller, isVerifiedHeader } from '../../exchange/authentication/caller.js';
 import {
@@ -13,37 +16,40 @@ import {
 import { CONTINUE, RESPONDED } from '../../exchange/steps/step-outcome.js';
 import type { RequestStep, StepExchange } from '../../exchange/exchange.js';
 import type { ControlSlot } from '../control-slot.js';
-import { checkpoint, continuing, revertHeaders } from './edits.js';
+import { checkpoint, alwaysContinue, revertHeaders } from './edits.js';
 import { historyOf } from '../../exchange/steps/step-history.js';
 
 const KEPT_UNCHECKED = 'a TricksterFilter keeps a value that its precheck has hidden from other guards';
 const KEPT_UNCHECKED_FIX = 'Attach the filter and those guards at the same level.';
 
-/** Filters need the key again that their precheck has removed. */
-export const SHOW_PRECHECKED = continuing(({ request, history }) => {
+/** Restores the values that the precheck has hidden, because the filter needs them for its regular run. */
+export const RESTORE_PRECHECKED = alwaysContinue(({ request, history }) => {
   if (!history?.prechecked) return;
   restore(request, history.prechecked);
   history.unchecked = history.prechecked;
 });
 
-/** A client's value that the guards have not seen must not reach the backend. Dropping it would change the filter's result. */
+/**
+ * Refuses the request if it still has a value that the precheck hid from the guards. That value must not reach the
+ * backend unchecked, and dropping it would change the filter's result.
+ */
 export const REFUSE_UNCHECKED: RequestStep = {
   run: (exchange) => {
     const { request, history } = exchange;
     if (!history?.unchecked || !containsAny(request, history.unchecked)) return CONTINUE;
-    // The Service of an error page gets this request.
+    // Hide the value again, because the Service of an error page gets this request.
     withhold(request, history.unchecked);
     exchange.refuse('step-order-conflict', KEPT_UNCHECKED, { fix: KEPT_UNCHECKED_FIX });
     return RESPONDED;
   },
 };
 
-/** Runs filters for their verdicts and removals. Each sees the edits of those before it. */
+/** Runs filters only for their verdicts and removals. Each filter sees the edits of the previous ones. */
 export function prechecking(filters: readonly RequestStep[]): RequestStep {
   return {
     run: (exchange) => {
       const { request } = exchange;
-      SHOW_PRECHECKED.run(exchange);
+      RESTORE_PRECHECKED.run(exchange);
       const before = snapshotOf(request);
       const undo = checkpoint(exchange);
       if (!filters.every((step) => step.run(exchange) === CONTINUE)) return RESPONDED;
@@ -56,16 +62,19 @@ export function prechecking(filters: readonly RequestStep[]): RequestStep {
   };
 }
 
-/** IP ACLs, GeoIP, limits and the built-in logins. Each may run twice for a request, and a limit counts it once. */
+/**
+ * True for IP ACLs, GeoIP, rate limits and built-in authenticators. These may run twice for one request, and a rate
+ * limit still counts the request once.
+ */
 export function isBuiltInGuard({ stage, role, isSelfContained }: RuleControl): boolean {
   return stage === 'access' && isSelfContained === true && role !== 'edit';
 }
 
 /**
- * A precheck responds only after the built-in guards, as the filter does on a rule without one. If it would respond, they
- * run early, and it decides again with their identity.
+ * Lets a precheck respond only after the built-in guards, as a filter without a precheck does. If a trial run would
+ * respond, the guards run early, and the precheck runs again with the identity that they have established.
  *
- * @param precheck builds the precheck from the step that runs a deciding filter.
+ * @param precheck builds the precheck, given a function that runs a filter whose verdict counts.
  */
 export function respondingAfter(
   guards: readonly RequestStep[],
@@ -79,11 +88,11 @@ export function respondingAfter(
     { readonly before: Snapshot; readonly caller: Caller | undefined }
   >();
   const trial = precheck((slot) =>
-    continuing((exchange) => {
+    alwaysContinue((exchange) => {
       if (slot.control?.attempt?.(exchange, () => false) !== CONTINUE) responding.add(exchange);
     }),
   );
-  const begin = continuing((exchange) => {
+  const begin = alwaysContinue((exchange) => {
     trial.run(exchange);
     if (responding.delete(exchange))
       waiting.set(exchange, { before: snapshotOf(exchange.request), caller: exchange.caller });
@@ -125,7 +134,10 @@ export function concealing(step: RequestStep, isIdentityHeader: (name: string) =
   };
 }
 
-/** Shows all that is hidden until `verify` has its result. Only for built-in verifiers, which pass nothing on. */
+/**
+ * Reveals hidden credentials and prechecked values until `verify` has its result. Use it only for built-in verifiers,
+ * which pass the request to no other party.
+ */
 export function withNothingHidden<T>(exchange: StepExchange, verify: () => T | Promise<T>): T | Promise<T> {
   const prechecked = exchange.history?.prechecked;
   const hideCredentials = exchange.credentials?.showAll();

@@ -1,6 +1,6 @@
 /**
  * If a policy changes a request that ExternalAuth has allowed, the service checks the changed request too, with the
- * client's credentials. It must allow both, and the backend gets the identity of the last call.
+ * client's credentials. The service must allow both requests, and the backend gets the identity of the last call.
  */
 import { isCredentialName } from '../../../../shared/ir/credential-names.js';
 import { replacing, selectHeaders } from '../../exchange/authentication/auth-service.js';
@@ -35,10 +35,10 @@ const SET_PHASE =
   "Choose which request the service checks. The route's condition ImplicitStepOrder has the line to add.";
 
 /**
- * Checks the edits of policies' filters and rewrites.
+ * Returns a step that calls the service again if the filters or rewrites of policies have changed the request.
  *
- * @param rewrites those that wait for a TricksterFilter, as steps that only edit.
- * @param isListed the rule also lists a policy's filter before ExternalAuth.
+ * @param rewrites the rewrites that run after a TricksterFilter, as steps that only edit the request.
+ * @param isListed whether the rule also lists a policy's filter before ExternalAuth.
  */
 export function reauthorization(
   service: ExternalAuthorization,
@@ -68,9 +68,10 @@ export function reauthorization(
 }
 
 /**
- * Checks the headers that a policy changes for one backend, after all filters.
+ * Wraps a step that changes headers for one backend, after all filters, so that ExternalAuth checks the changes.
  *
- * @param owner the namespace of that backend. Its headers may be secrets, which a route of another namespace must not get.
+ * @param owner the namespace of that backend. The headers may be secrets, so the service of a route in another
+ * namespace is not called.
  */
 export function reauthorizing(step: RequestStep, owner?: string): RequestStep {
   return {
@@ -92,7 +93,10 @@ export function reauthorizing(step: RequestStep, owner?: string): RequestStep {
   };
 }
 
-/** The service gets the same credentials again, except the `intended` ones, and no result of its own or of a later service. */
+/**
+ * Builds the request for a repeated call. It has the credentials of the first call, except for the `intended` headers.
+ * It lacks the identity headers that this service or a later one has returned.
+ */
 function requestFor(
   exchange: AuthExchange,
   grant: Grant,
@@ -123,7 +127,10 @@ function recheck(
   return (verdict && grants[0]?.authorization.enforce(exchange, verdict)) ?? CONTINUE;
 }
 
-/** Undefined if no service would see a change. Each service sees the new identity of those before it. */
+/**
+ * Calls each service whose request has changed, and returns undefined if there is none. Each service sees the new
+ * identity from the previous ones.
+ */
 function verdictOn(
   exchange: AuthExchange,
   [grant, ...later]: readonly Grant[],
@@ -135,7 +142,7 @@ function verdictOn(
   return Promise.resolve(grant.authorization.check(exchange, request)).then((verdict) => {
     if (exchange.closed) return CLIENT_LEFT;
     if (!verdict.allowed) {
-      // A failure of the service says nothing about the edits.
+      // Warn only about a denial. A 5xx of the service is not caused by the edits.
       if (verdict.status < 500)
         exchange.warnAboutRule(`${SECOND_CALL} denied a request with ${verdict.status}`, SET_PHASE);
       return verdict;

@@ -1,6 +1,6 @@
 /**
- * Wraps the steps that must see another request than the one at their position (docs/reference/step-order.md). The steps
- * of an ordinary rule are returned as they are.
+ * Implements the exceptions of docs/reference/step-order.md. It wraps each step that must see an earlier or a filtered
+ * version of the request. The steps of an ordinary rule are returned unchanged.
  */
 import { type ExternalAuth, type HttpFilter, receivesHeader } from '../../../../shared/ir/http-filter.js';
 import {
@@ -27,13 +27,13 @@ import type { ControlSlot, ControlSlots } from '../control-slot.js';
 import { listsHeader, maySetHeader } from '../identity-headers.js';
 import { keepingUrlOf } from '../trust-steps.js';
 import { firstRequest } from './authorized-request.js';
-import { type LaterService, watching, withdrawEarlyIdentity, withIdentity } from './early-identity.js';
+import { type LaterService, recordingReads, withdrawEarlyIdentity, withIdentity } from './early-identity.js';
 import {
-  continuing,
+  alwaysContinue,
   keepingEditsOf,
-  recording,
+  recordingEdits,
   replacedHeaders,
-  movingOnce,
+  rewritingUrlOnce,
   undoneOnReroute,
   withoutFilterEdits,
 } from './edits.js';
@@ -43,7 +43,7 @@ import {
   prechecking,
   REFUSE_UNCHECKED,
   respondingAfter,
-  SHOW_PRECHECKED,
+  RESTORE_PRECHECKED,
 } from './prechecks.js';
 import { reauthorization } from './reauthorization.js';
 
@@ -73,17 +73,20 @@ export class StepInteractions {
     return [...own, ...this.#rechecksAfter(position)];
   }
 
-  /** A limit cannot wait for the ExternalAuth of a backendRef, which fails closed if it changes the limit's key. */
+  /**
+   * Records the headers in the keys of rate limits. The ExternalAuth of a backendRef runs after the limits, and fails
+   * closed if it changes one of these headers.
+   */
   limitKeyReads(): readonly RequestStep[] {
     const limits = controlsOf(this.#steps)
       .filter(({ role }) => role === 'limit')
       .map(({ key }) => this.#slotOf(key));
     if (limits.length === 0 || this.#rule.ofBackends.length === 0) return [];
-    const read = continuing(({ request, history }) => {
+    const read = alwaysContinue(({ request, history }) => {
       for (const name of limits.flatMap(({ control }) => control?.keyHeaders ?? []))
         history?.watcher?.note(request.fields, name);
     });
-    return [watching(read)];
+    return [recordingReads(read)];
   }
 
   #control(step: RuleControl, position: number): readonly RequestStep[] {
@@ -95,16 +98,19 @@ export class StepInteractions {
     return [isBefore(step, 'request') ? this.#keepingUrl(step, slot) : this.#rewrite(step, position, slot)];
   }
 
-  /** The step runs once on the request as it is. A filter is only denied the credentials and unverified identities. */
+  /**
+   * A step with a `phase` runs once, on the current request. Only credentials and unverified identity headers are
+   * hidden from a filter.
+   */
   #inPhase(step: RuleControl, position: number, run: RequestStep): RequestStep {
-    const once = step.stage === 'request' && step.phase === 'Early' ? movingOnce(step.key, run) : run;
+    const once = step.stage === 'request' && step.phase === 'Early' ? rewritingUrlOnce(step.key, run) : run;
     const mayReroute = controlsOf(this.#steps.slice(position)).some(
       (one) => one.role === 'router' && isBefore(one, 'filter'),
     );
     const own = this.#keepingUrl(step, mayReroute ? undoneOnReroute(once) : once);
     if (!isTricksterFilter(step)) return this.#recorded(step, position, own);
     // A Late filter expects the identity, so it fails closed if only a backendRef's service would provide that.
-    const watched = step.phase === 'Late' && this.#rule.ofBackends.length > 0 ? watching(own) : own;
+    const watched = step.phase === 'Late' && this.#rule.ofBackends.length > 0 ? recordingReads(own) : own;
     const isUnverified = (service: ExternalAuth, name: string): boolean =>
       listsHeader(service, name) && !receivesHeader(service, name);
     return this.#recorded(step, position, this.#concealed(position, watched, isUnverified));
@@ -125,7 +131,10 @@ export class StepInteractions {
       : compiled;
   }
 
-  /** A service checks the request again once it and all filters of policies have run. */
+  /**
+   * The repeated calls of ExternalAuth after this position. Each follows both the first call and the last filter of a
+   * policy.
+   */
   #rechecksAfter(position: number): readonly RequestStep[] {
     const lastFilter = this.#steps.findLastIndex(isPolicyFilter);
     const isListed = controlsOf(this.#steps).some((one) => one.isListedBeforeAuth);
@@ -139,7 +148,10 @@ export class StepInteractions {
     });
   }
 
-  /** Adjacent prechecks become one step. It repeats the earlier ones, because a filter may depend on their edits. */
+  /**
+   * Adjacent prechecks become one step. That step repeats all earlier prechecks, because a filter may depend on their
+   * edits.
+   */
   #precheck(position: number): readonly RequestStep[] {
     if (isPrecheck(this.#steps[position + 1])) return [];
     const latest = new Map(
@@ -151,7 +163,7 @@ export class StepInteractions {
     const precheck = (decide: (slot: ControlSlot) => RequestStep): RequestStep => {
       const filters = [...latest.values()].map((one) => {
         const slot = this.#slotOf(one.key);
-        const edit = continuing((exchange) => slot.control?.attempt?.(exchange, () => false));
+        const edit = alwaysContinue((exchange) => slot.control?.attempt?.(exchange, () => false));
         return this.#keepingUrl(one, one.precheck === 'verdict' ? decide(slot) : edit);
       });
       return this.#concealed(position, prechecking(filters));
@@ -169,7 +181,7 @@ export class StepInteractions {
     const slot = this.#slotOf(step.key);
     const wrap = (run: RequestStep): RequestStep => this.#wrapFilter(step, position, run);
     return [
-      ...(step === prechecked[0] ? [SHOW_PRECHECKED] : []),
+      ...(step === prechecked[0] ? [RESTORE_PRECHECKED] : []),
       ...(this.#pendingServices(-1).length > 0
         ? withIdentity(step, slot, this.#laterServices(position), wrap)
         : [wrap(slot)]),
@@ -198,7 +210,10 @@ export class StepInteractions {
     return services;
   }
 
-  /** Only the edits of a step. A more trusted filter that would respond ends the preview, because it may not have deleted its key. */
+  /**
+   * Applies only the edits of a step, to predict the request that a later service gets. The prediction is abandoned if
+   * a more trusted filter would respond, because that filter may not have deleted its secret key yet.
+   */
   #preview(step: RuleStep, position: number): readonly RequestStep[] {
     if (!isControl(step))
       return step.type !== 'seal' && isRequestModifier(step) ? this.#ruleFilter(step, position) : [];
@@ -208,7 +223,7 @@ export class StepInteractions {
         this.#rewrite(
           step,
           position,
-          continuing((exchange) => slot.control?.edit?.(exchange)),
+          alwaysContinue((exchange) => slot.control?.edit?.(exchange)),
         ),
       ];
     if (!isTricksterFilter(step)) return [];
@@ -227,7 +242,10 @@ export class StepInteractions {
     );
   }
 
-  /** Of two steps for identified requests, the first that knows the key counts. */
+  /**
+   * A rate limit has steps before and after authentication. It counts the request in the first step at which all
+   * headers of its key are verified.
+   */
   #limit({ key, counts }: RuleControl, position: number): RequestStep {
     const slot = this.#slotOf(key);
     const limit = withoutFilterEdits(slot);
@@ -246,7 +264,7 @@ export class StepInteractions {
     return isIdentified && this.#isUnsealed(position) ? this.#concealed(position, { run }) : { run };
   }
 
-  /** Records the edits of a step only if a later one has to do without them. */
+  /** Records the edits of a step only if a later rate limit or ExternalAuth has to revert them. */
   #recorded(step: RuleStep, position: number, run: RequestStep): RequestStep {
     const later = this.#steps.slice(position + 1);
     const isNeeded =
@@ -254,7 +272,7 @@ export class StepInteractions {
       (later.some(isExternalAuth) && this.#steps.some(isTricksterFilter));
     if (!isNeeded) return run;
     const owner = isControl(step) && isPolicyFilter(step) ? step.owner : undefined;
-    return recording(run, owner, this.#filtersIn([step]).flatMap(replacedHeaders));
+    return recordingEdits(run, owner, this.#filtersIn([step]).flatMap(replacedHeaders));
   }
 
   #concealed(position: number, run: RequestStep, isHidden = listsHeader): RequestStep {

@@ -6,7 +6,7 @@ import {
 } from '../../../../../../src/engine/pipeline/exchange/authentication/credentials.js';
 import { removeCookies } from '../../../../../../src/engine/pipeline/exchange/message/cookies.js';
 import { FakeExchange, fieldsOf } from '../../../../../support/engine/fake-exchange.js';
-import { continuing } from '../../../../../../src/engine/pipeline/access/interactions/edits.js';
+import { alwaysContinue } from '../../../../../../src/engine/pipeline/access/interactions/edits.js';
 import {
   concealing,
   prechecking,
@@ -36,7 +36,7 @@ function setUp({ path, ...headers }: Record<string, string> & { path: string } =
   const credentials = new Credentials(exchange);
   Object.assign(exchange, { credentials });
   const precheck = (edit: () => void) =>
-    concealing(prechecking([continuing(edit)]), (name) => name === 'x-user').run(exchange);
+    concealing(prechecking([alwaysContinue(edit)]), (name) => name === 'x-user').run(exchange);
   return { exchange, seen, credentials, precheck };
 }
 
