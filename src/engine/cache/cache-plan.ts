@@ -10,7 +10,7 @@ import { type QueryStatistics, RouteQueries } from './admin/query-statistics.js'
 import { Bypass, ReloadRules, RequestStripper } from './semantics/request-rules.js';
 import { DEFAULT_TAG_FIELDS } from './semantics/response-tags.js';
 import type { CacheStore } from './stores/cache-store.js';
-import type { StoringRules } from './sharing/gate.js';
+import type { StoringRules } from './sharing/storing-gate.js';
 import { type StoringUpdate, StoringRecord } from './admin/storing-record.js';
 import { RequesterRules } from './sharing/requester-rules.js';
 import { StoringScope } from './sharing/storing-scope.js';

@@ -6,7 +6,7 @@ import { explanationOf } from './admin/explanation.js';
 import type { CachePlan } from './cache-plan.js';
 import type { Hit, HitOutcome } from './hits/hit.js';
 import type { RequestTerms } from './semantics/request-terms.js';
-import { mayValidate, type ServePermit } from './sharing/gate.js';
+import { mayValidate, type ServePermit } from './sharing/serving-gate.js';
 import { privateKeyOf, type Requester } from './sharing/requester.js';
 import { remainingMs, type StoredResponse } from './stored-response.js';
 import type { CacheKey } from './stores/cache-key.js';

@@ -4,7 +4,7 @@
  * It receives the exchanges whose backend has a cache policy. It either responds from a store, or sets a tap
  * that stores, renews or invalidates while the backend's response passes. It depends on exchanges and stores,
  * never on a codec or a socket. Errors that the gateway generates never reach it, so an outage is not cached.
- * Whether a response is stored or shared is decided by `sharing/gate.ts` alone.
+ * Whether a response is stored or shared is decided by the gate in `sharing` alone.
  */
 import type { CacheReason } from '../../shared/ir/cache-reasons.js';
 import {
@@ -35,7 +35,7 @@ import { HitServer } from './hits/hit-server.js';
 import { Variants } from './keys/variants.js';
 import { RetiredAssets } from './retired-assets.js';
 import { NO_TERMS, requestTermsOf } from './semantics/request-terms.js';
-import { bypassOf, candidateOf, isForOthers, permitHit, type ServePermit } from './sharing/gate.js';
+import { bypassOf, candidateOf, isForOthers, permitHit, type ServePermit } from './sharing/serving-gate.js';
 import { privateKeyOf, Requester } from './sharing/requester.js';
 import { SliceServer } from './slices/slice-server.js';
 import { isSliced, wholeOnly } from './slices/sliced-response.js';

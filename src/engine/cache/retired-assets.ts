@@ -7,7 +7,7 @@ import { preferredCodings } from '../pipeline/exchange/message/content-codings.j
 import { type CacheRequest, hasTried, tierAddressOf, withAttempt } from './cache-request.js';
 import { assetVariantsOf, codingOf } from './keys/variants.js';
 import { NO_TERMS } from './semantics/request-terms.js';
-import { candidateOf, isRetiredAsset, permitHit, type ServePermit } from './sharing/gate.js';
+import { candidateOf, isRetiredAsset, permitHit, type ServePermit } from './sharing/serving-gate.js';
 import { wholeOnly } from './slices/sliced-response.js';
 import type { CacheKey } from './stores/cache-key.js';
 

@@ -3,7 +3,7 @@ import { preferredCodings } from '../../pipeline/exchange/message/content-coding
 import { FieldList } from '../../pipeline/exchange/message/fields.js';
 import { type CacheRequest, hasTried, tierAddressOf, withAttempt } from '../cache-request.js';
 import { gzipVariantOf } from '../keys/variants.js';
-import { candidateOf, permitDecoded, permitHit, type ServePermit } from '../sharing/gate.js';
+import { candidateOf, permitDecoded, permitHit, type ServePermit } from '../sharing/serving-gate.js';
 import { wholeOnly } from '../slices/sliced-response.js';
 import { isGzip } from '../stored-response.js';
 import type { CacheKey } from '../stores/cache-key.js';

@@ -6,7 +6,7 @@ import type { FileFill } from '../disk/file-fill.js';
 import { ALONE, ENDLESS, STORED } from '../flights/flight-table.js';
 import { LiveBody, type StoredBody } from '../flights/live-body.js';
 import { putVariantIndex, variantKeyOf } from '../keys/variants.js';
-import { isReusable } from '../sharing/gate.js';
+import { isReusable } from '../sharing/serving-gate.js';
 import { strongValidatorOf } from '../slices/sliced-response.js';
 import type { Description } from '../stored-response.js';
 import type { CacheKey } from '../stores/cache-key.js';

@@ -6,7 +6,7 @@ import type { CacheRequest } from '../cache-request.js';
 import { selectorsOf } from '../keys/vary.js';
 import { dateOf, initialAge } from '../semantics/lifetime.js';
 import { withScopeTag } from '../semantics/response-tags.js';
-import { permitStoring } from '../sharing/gate.js';
+import { permitStoring } from '../sharing/storing-gate.js';
 import type { Description, StoredResponse } from '../stored-response.js';
 
 /** The head of a backend's response, after the policy's header operations. */

@@ -3,7 +3,7 @@ import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import type { CacheRequest, Occasion } from '../cache-request.js';
 import type { HitOutcome } from '../hits/hit.js';
 import type { Lease } from '../hits/stored-body-source.js';
-import { fallbackOf, permitOnError, type ServePermit } from '../sharing/gate.js';
+import { fallbackOf, permitOnError, type ServePermit } from '../sharing/serving-gate.js';
 import type { StoredObject } from '../stores/cache-store.js';
 
 /** Sends a permitted object, whole or sliced. Returns false if nothing was sent. `held` is a lease that the caller hands over. */

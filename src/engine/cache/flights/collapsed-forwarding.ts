@@ -7,7 +7,7 @@ import { headWaitOf } from '../fetch/progress-watch.js';
 import type { ServeStored, StaleFallback } from '../fetch/stale-fallback.js';
 import type { HitServer } from '../hits/hit-server.js';
 import type { Variants } from '../keys/variants.js';
-import { candidateOf, isReusable, mayRefresh, permitCollapsed, suits } from '../sharing/gate.js';
+import { candidateOf, isReusable, mayRefresh, permitCollapsed, suits } from '../sharing/serving-gate.js';
 import type { CacheKey } from '../stores/cache-key.js';
 import type { StoredObject } from '../stores/cache-store.js';
 import { STORED } from './flight-table.js';

@@ -1,7 +1,7 @@
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import type { CacheResult } from '../cache-result.js';
-import type { ServePermit } from '../sharing/gate.js';
+import type { ServePermit } from '../sharing/serving-gate.js';
 import type { CacheStore } from '../stores/cache-store.js';
 
 /** How a request came by a stored response. */

@@ -9,7 +9,7 @@ import type { CacheKeys } from '../keys/cache-keys.js';
 import { varyNamesOf } from '../keys/vary.js';
 import type { Bypass, ReloadRules, RequestStripper } from '../semantics/request-rules.js';
 import { NO_TERMS, requestTermsOf } from '../semantics/request-terms.js';
-import { bypassOf } from './gate.js';
+import { bypassOf } from './serving-gate.js';
 import { assessResult, type SentResponse } from './storability.js';
 import { tenantOf } from './tenants.js';
 import type { QueryPermit, ResponseTerms, SharedResult, StoringTerms } from './verdicts.js';

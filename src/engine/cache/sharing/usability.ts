@@ -42,6 +42,14 @@ export function graceMs(
 }
 
 /**
+ * Whether the backend's own `stale-while-revalidate` allows serving the response without validation, as a lifetime
+ * would.
+ */
+export function allowsReuse(terms: ResponseTerms): boolean {
+  return graceMs(terms, {}, 'staleWhileRevalidateMs') > 0;
+}
+
+/**
  * How long after its arrival a response may be served without an error, whatever the backend or the client allows. Next.js
  * sends a `stale-while-revalidate` of a year.
  */

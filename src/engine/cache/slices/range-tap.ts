@@ -12,7 +12,7 @@ import { rangesOf } from '../hits/conditional-response.js';
 import type { HitOutcome } from '../hits/hit.js';
 import type { ByteRange } from '../semantics/byte-ranges.js';
 import { dateOf } from '../semantics/lifetime.js';
-import { isReusable, permitConfirmed, type ServePermit } from '../sharing/gate.js';
+import { isReusable, permitConfirmed, type ServePermit } from '../sharing/serving-gate.js';
 import type { Description, Version } from '../stored-response.js';
 import type { StoredObject } from '../stores/cache-store.js';
 import { SlicedBodySource } from './sliced-body-source.js';

@@ -26,7 +26,7 @@ import type { HitOutcome } from '../hits/hit.js';
 import { RecentKeys } from '../keys/recent-keys.js';
 import type { ByteRange } from '../semantics/byte-ranges.js';
 import { isNotModified } from '../semantics/conditional.js';
-import type { ServePermit } from '../sharing/gate.js';
+import type { ServePermit } from '../sharing/serving-gate.js';
 import type { StoredResponse } from '../stored-response.js';
 import type { StoredObject } from '../stores/cache-store.js';
 import { rangeFieldOf, RangeTap, type SliceHost } from './range-tap.js';

@@ -1,5 +1,5 @@
 import { messageOf } from '../../../shared/util/errors.js';
-import { isReusable } from '../sharing/gate.js';
+import { isReusable } from '../sharing/serving-gate.js';
 import { fieldOf, type StoredResponse } from '../stored-response.js';
 import type { LowerTier } from '../tiers/lower-tier.js';
 import { DiskFiles } from '../disk/disk-files.js';

@@ -3,7 +3,7 @@ import { crc32 } from 'node:zlib';
 import type { TrafficSample } from '../../../shared/ir/traffic-sample.js';
 import { selectorsOf } from '../../cache/keys/vary.js';
 import { initialAge } from '../../cache/semantics/lifetime.js';
-import { predictTerms, type StoringRules } from '../../cache/sharing/gate.js';
+import { predictTerms, type StoringRules } from '../../cache/sharing/storing-gate.js';
 import type { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
 import { RELAY, type TapVerdict } from '../../pipeline/exchange/steps/step-outcome.js';
 import type { Exchange, ResponseTap } from '../../pipeline/exchange/exchange.js';

@@ -22,7 +22,8 @@ import { toFieldValue } from '../../pipeline/filters/literal.js';
 import { isForged } from '../../base/http/known-fields.js';
 import { normalisePath } from '../../base/http/normalise-path.js';
 import { OPERATION, RESPONSE_HEADERS } from './prelude.js';
-import { bypassOf, declaredLifetimeMs, isPrivate } from '../../cache/sharing/gate.js';
+import { bypassOf } from '../../cache/sharing/serving-gate.js';
+import { declaredLifetimeMs, isPrivate } from '../../cache/sharing/storing-gate.js';
 import {
   type Audience,
   concernsPrivacy,

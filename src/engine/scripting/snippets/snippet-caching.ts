@@ -6,7 +6,7 @@ import type { BlockSettings, Template } from '../../../shared/ir/snippet.js';
 import { parseDirectives, parseSeconds, secondsOf } from '../../cache/semantics/directives.js';
 import { parseHttpDate } from '../../cache/semantics/http-date.js';
 import type { ArrivedResponse } from '../../cache/semantics/lifetime.js';
-import { restrictionOf } from '../../cache/sharing/gate.js';
+import { restrictionOf } from '../../cache/sharing/storing-gate.js';
 import { directivesOf, type SnippetStoring } from '../../pipeline/exchange/caching/cache-directives.js';
 import type { SnippetExchange } from '../../pipeline/exchange/exchange.js';
 import type { SnippetState } from './snippet-state.js';

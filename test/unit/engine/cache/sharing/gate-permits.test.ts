@@ -3,7 +3,8 @@ import { expect } from 'chai';
 
 import { VARIANT_INDEX_STATUS } from '../../../../../src/engine/cache/keys/variants.js';
 import { NO_TERMS } from '../../../../../src/engine/cache/semantics/request-terms.js';
-import * as gate from '../../../../../src/engine/cache/sharing/gate.js';
+import * as servingGate from '../../../../../src/engine/cache/sharing/serving-gate.js';
+import * as storingGate from '../../../../../src/engine/cache/sharing/storing-gate.js';
 import type { SharedResult, StoringTerms } from '../../../../../src/engine/cache/sharing/verdicts.js';
 import type { StoredResponse } from '../../../../../src/engine/cache/stored-response.js';
 import { cacheKeyOf } from '../../../../../src/engine/cache/stores/cache-key.js';
@@ -45,7 +46,7 @@ function exchangeOf(directives: Partial<CacheDirectives> = {}, method = 'GET'): 
 
 const storeOf = (...objects: StoredObject[]) => ({ lookup: () => objects }) as unknown as CacheStore;
 
-interface Offer extends Partial<gate.ServingRequest> {
+interface Offer extends Partial<servingGate.ServingRequest> {
   readonly status?: number;
   readonly ignoresQuery?: boolean;
   readonly version?: string | undefined;
@@ -54,7 +55,7 @@ interface Offer extends Partial<gate.ServingRequest> {
 function offer(fields: FieldList, { status = 200, ignoresQuery = false, version, ...changes }: Offer = {}) {
   const request = requestOf(changes);
   const plan = { ...request.plan, keys: { ignoresPartOfQuery: () => ignoresQuery } };
-  return gate.permitStoring({ ...request, plan }, { status, fields, version, receivedAtMs: 0 });
+  return storingGate.permitStoring({ ...request, plan }, { status, fields, version, receivedAtMs: 0 });
 }
 
 function termsOf(fields: FieldList, given?: Offer): StoringTerms {
@@ -77,7 +78,7 @@ function objectOf(fields: FieldList, changes: Partial<StoredResponse> = {}, key 
   return { key, response } as StoredObject;
 }
 
-function requestOf(changes: Partial<gate.ServingRequest> = {}): gate.ServingRequest {
+function requestOf(changes: Partial<servingGate.ServingRequest> = {}): servingGate.ServingRequest {
   const [exchange, plan] = [exchangeOf(), { policy: CACHING_POLICY, rules: RULES, scope: SCOPE }];
   return {
     exchange,
@@ -92,7 +93,7 @@ function requestOf(changes: Partial<gate.ServingRequest> = {}): gate.ServingRequ
 }
 
 /** The policy has changed since the response was stored, but the key has not. */
-const under = (policy: Partial<CachePolicy>, rules: Partial<gate.StoringRules> = {}) => ({
+const under = (policy: Partial<CachePolicy>, rules: Partial<storingGate.StoringRules> = {}) => ({
   plan: { policy: { ...CACHING_POLICY, ...policy }, rules: { ...RULES, ...rules }, scope: SCOPE },
 });
 
@@ -142,7 +143,7 @@ describe('the permission to store', () => {
   });
 
   it('is predicted for an anonymous request', () => {
-    expect(gate.predictTerms({ status: 200, fields: headersOf(FRESH), receivedAtMs: 0 }, RULES)).to.include({
+    expect(storingGate.predictTerms({ status: 200, fields: headersOf(FRESH), receivedAtMs: 0 }, RULES)).to.include({
       lifetimeMs: 60_000,
     });
   });
@@ -162,7 +163,7 @@ describe('the permission to store', () => {
       exchangeOf({ isRefresh: true }),
       exchangeOf({}, 'HEAD'),
     ];
-    expect(exchanges.map((exchange) => gate.bypassOf(exchange, undefined))).to.deep.equal([
+    expect(exchanges.map((exchange) => servingGate.bypassOf(exchange, undefined))).to.deep.equal([
       'proxy-cache-bypass',
       undefined,
       undefined,
@@ -172,7 +173,7 @@ describe('the permission to store', () => {
 
 describe('isPrivate', () => {
   const isPrivate = (fields: FieldList, audience = {}) =>
-    gate.isPrivate(fields, {
+    storingGate.isPrivate(fields, {
       isAuthenticated: false,
       hasGatewayCredential: false,
       hasCookies: false,
@@ -208,13 +209,13 @@ describe('isPrivate', () => {
 });
 
 describe('the permission to serve', () => {
-  function groundsOf(stored: StoredObject, changes?: Partial<gate.ServingRequest>): readonly string[] {
+  function groundsOf(stored: StoredObject, changes?: Partial<servingGate.ServingRequest>): readonly string[] {
     const request = requestOf(changes);
     return [
-      gate.candidateOf(request, [stored]) && 'candidate',
-      gate.permitHit(request, stored, 1)?.grounds,
-      gate.permitCollapsed(request, stored, { sinceMs: 0, nowMs: 1 })?.grounds,
-      gate.permitOnError(request, stored, 1)?.grounds,
+      servingGate.candidateOf(request, [stored]) && 'candidate',
+      servingGate.permitHit(request, stored, 1)?.grounds,
+      servingGate.permitCollapsed(request, stored, { sinceMs: 0, nowMs: 1 })?.grounds,
+      servingGate.permitOnError(request, stored, 1)?.grounds,
     ].filter((grounds) => grounds !== undefined);
   }
   const ALL = ['candidate', 'fresh', 'collapsed', 'stale-if-error'];
@@ -263,14 +264,14 @@ describe('the permission to serve', () => {
   for (const [status, changes] of shorterLifetimes)
     it(`ends for a stored ${status} with the shorter lifetime of ${JSON.stringify(changes.plan.rules)}`, () => {
       const [request, stored] = [requestOf(changes), objectOf(headersOf(FRESH), { status })];
-      const grounds = [9, 11].map((nowMs) => gate.permitHit(request, stored, nowMs)?.grounds);
+      const grounds = [9, 11].map((nowMs) => servingGate.permitHit(request, stored, nowMs)?.grounds);
       expect(grounds).to.deep.equal(['fresh', undefined]);
     });
 
   it('is given for a stale response to a request with Authorization only if its refresh could be stored', () => {
     const grounds = ['', 'public, '].map((mark) => {
       const stored = objectOf(headersOf(`${mark}max-age=1, stale-while-revalidate=60`));
-      return gate.permitHit(requestOf({ requester: BEARER }), stored, 2000)?.grounds;
+      return servingGate.permitHit(requestOf({ requester: BEARER }), stored, 2000)?.grounds;
     });
     expect(grounds).to.deep.equal([undefined, 'revalidate-behind']);
   });
@@ -302,7 +303,7 @@ describe('the permission to serve', () => {
     const variant = objectOf(headersOf(FRESH), { selectors: [{ name: 'x-team', value: 'a', line: 'a' }] });
     const usesOf = (stored: StoredObject, requester: Requester) => {
       const request = requestOf({ requester, store: storeOf(stored) });
-      return [gate.suits(request, stored.response), gate.fallbackOf(request) === stored];
+      return [servingGate.suits(request, stored.response), servingGate.fallbackOf(request) === stored];
     };
     expect(usesOf(page, ANONYMOUS)).to.deep.equal([true, true]);
     expect(usesOf(page, USER)).to.deep.equal([false, false]);
@@ -315,7 +316,7 @@ describe('the permission to serve', () => {
 
   it('is not given to a waiting request for a stale response that arrived before it', () => {
     expect(
-      gate.permitCollapsed(requestOf(), objectOf(headersOf(FRESH)), { sinceMs: 1, nowMs: 61_000 }),
+      servingGate.permitCollapsed(requestOf(), objectOf(headersOf(FRESH)), { sinceMs: 1, nowMs: 61_000 }),
     ).to.equal(undefined);
   });
 
@@ -353,7 +354,7 @@ describe('the permission to serve', () => {
       objectOf(headersOf(FRESH, 'content-encoding', 'gzip')),
       objectOf(headersOf(FRESH)),
     ];
-    expect(gate.permitDecoded(gate.permitConfirmed(stored), decoded)).to.deep.equal({
+    expect(servingGate.permitDecoded(servingGate.permitConfirmed(stored), decoded)).to.deep.equal({
       stored: decoded,
       grounds: 'confirmed',
     });
@@ -369,20 +370,20 @@ describe('after a rollout', () => {
 
   it('a page of an old or unknown version is fetched in full', () => {
     const isValidated = (version?: string) =>
-      gate.mayValidate(requestOf({ plan }), sentBy(version, headersOf(FRESH)).response);
+      servingGate.mayValidate(requestOf({ plan }), sentBy(version, headersOf(FRESH)).response);
     expect(['new', 'old', undefined].map(isValidated)).to.deep.equal([true, false, false]);
   });
 
   it('a reload replaces every immutable asset but those of the old version', () => {
     const reload = requestOf({ plan, terms: { ...NO_TERMS, noCache: true } });
-    const isKept = (version?: string) => gate.permitHit(reload, sentBy(version, IMMUTABLE), 1) !== undefined;
+    const isKept = (version?: string) => servingGate.permitHit(reload, sentBy(version, IMMUTABLE), 1) !== undefined;
     expect(['old', 'new', undefined].map(isKept)).to.deep.equal([true, false, false]);
   });
 
   it("a canary's response is served until its version leaves, and no 404 is served beside a canary", () => {
     const isServed = (stored: StoredObject, versions: string[]) => {
       const request = requestOf({ plan: { ...plan, siblings: [{ key: 'canary', versions }] } });
-      return gate.permitHit(request, stored, 1) !== undefined;
+      return servingGate.permitHit(request, stored, 1) !== undefined;
     };
     const page = sentBy('1@canary', headersOf(FRESH));
     expect([isServed(page, ['1']), isServed(page, ['2'])]).to.deep.equal([true, false]);

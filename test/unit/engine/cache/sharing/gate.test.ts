@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import type { BackendEntry } from '../../../../../src/engine/pipeline/exchange/exchange.js';
 import { FETCH } from '../../../../../src/engine/pipeline/exchange/caching/response-cache.js';
-import { isPrivate } from '../../../../../src/engine/cache/sharing/gate.js';
+import { isPrivate } from '../../../../../src/engine/cache/sharing/storing-gate.js';
 import { FieldList } from '../../../../../src/engine/pipeline/exchange/message/fields.js';
 import { backendOf, CacheHarness, type OriginResponse } from '../../../../support/engine/cache-harness.js';
 import { FakeExchange, routeEntryOf } from '../../../../support/engine/fake-exchange.js';

@@ -1,56 +1,26 @@
-/**
- * The one place that decides whether a response is stored, and whether a client other than the one that caused its fetch
- * gets it. It follows RFC 9111, and is stricter where frameworks send personal responses that the RFC would share.
- */
+/** The part of the gate that decides whether a request may get a response that was fetched for another request. */
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
 import type { UpstreamTarget } from '../../pipeline/exchange/backend/upstream.js';
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
-import { FieldList, type Fields } from '../../pipeline/exchange/message/fields.js';
-import type { CacheKeys } from '../keys/cache-keys.js';
+import { FieldList } from '../../pipeline/exchange/message/fields.js';
 import { isHtml, VARIANT_INDEX_STATUS } from '../keys/variants.js';
 import { isSelected } from '../keys/vary.js';
-import { type CacheControl, cacheControlOf, forbidsSurrogates } from '../semantics/cache-control.js';
-import type { Directives } from '../semantics/directives.js';
-import {
-  type ArrivedResponse,
-  givenLifetime,
-  priorAge,
-  takesDefaultLifetime,
-} from '../semantics/lifetime.js';
+import { type CacheControl, cacheControlOf } from '../semantics/cache-control.js';
+import { type ArrivedResponse, givenLifetime } from '../semantics/lifetime.js';
 import type { Bypass } from '../semantics/request-rules.js';
 import { NO_TERMS, type RequestTerms } from '../semantics/request-terms.js';
-import { type Description, fieldOf } from '../stored-response.js';
+import type { Description } from '../stored-response.js';
 import type { CacheKey } from '../stores/cache-key.js';
 import type { CacheStore, StoredObject } from '../stores/cache-store.js';
 import type { Consent, Requester } from './requester.js';
-import {
-  assess,
-  consentRefusal,
-  isPreconditionError,
-  isShared,
-  lifetimeUnder,
-  staleTerms,
-  statusTtlOf,
-  type StoringRules,
-} from './storability.js';
+import { consentRefusal, isPreconditionError, isShared, lifetimeUnder, statusTtlOf, type StoringRules } from './storability.js';
 import type { StoringScope } from './storing-scope.js';
 import { isOfSibling } from './response-versions.js';
-import {
-  graceMs,
-  isNeverFresh,
-  longestUseMs,
-  type StalePolicy,
-  standsInForError,
-  usabilityOf,
-} from './usability.js';
-import type { Grounds, Permit, ResponseTerms, StoringTerms } from './verdicts.js';
-
-export { isShared, type StoringRules };
+import { allowsReuse, graceMs, isNeverFresh, longestUseMs, type StalePolicy, standsInForError, usabilityOf } from './usability.js';
+import type { Grounds, Permit, ResponseTerms } from './verdicts.js';
 
 export type ServePermit = Permit<StoredObject>;
-
-// — requests —
 
 /** Returns why the policy, a snippet or a filter keeps a request from the cache altogether. */
 export function bypassOf(
@@ -61,195 +31,6 @@ export function bypassOf(
   if (cacheDirectives?.isRefresh === true && request.method === 'HEAD') return 'proxy-cache-bypass';
   return rules?.concerns(request.fields) === true ? 'policy' : undefined;
 }
-
-// — storing —
-
-/** A request whose response is offered to a store. */
-export interface StoringRequest {
-  readonly exchange: Exchange;
-  readonly requester: Requester;
-  readonly uriKey: CacheKey;
-  readonly key: CacheKey;
-  readonly store: CacheStore;
-  readonly plan: ServingRequest['plan'] & {
-    readonly keys: Pick<CacheKeys, 'ignoresPartOfQuery'>;
-  };
-}
-
-interface OfferedResponse extends ArrivedResponse {
-  readonly version?: string | undefined;
-  readonly requestedAtMs?: number;
-}
-
-/**
- * These reasons for not storing a response lie in the request, so responses to other requests may still be storable.
- */
-const REQUEST_REASONS: ReadonlySet<CacheReason> = new Set([
-  'authorization',
-  'cookie',
-  'personal',
-  'fragment',
-  'ignored-query',
-  'proxy-no-cache',
-  'in-progress',
-]);
-
-export function isAboutRequest(reason: CacheReason): boolean {
-  return REQUEST_REASONS.has(reason);
-}
-
-const PRIVATE_REASONS: ReadonlySet<CacheReason> = new Set(['set-cookie', 'private', 'no-store', 'no-cache']);
-
-/**
- * Whether a private response went to a request with credentials. The response to anonymous clients may still be
- * storable.
- */
-export function isForOneUser({ requester }: Pick<Sender, 'requester'>, reason: CacheReason): boolean {
-  return requester.credential !== undefined && PRIVATE_REASONS.has(reason);
-}
-
-/** Returns the terms on which a response is stored, or why it is not. */
-export function permitStoring(
-  request: StoringRequest,
-  response: OfferedResponse,
-): StoringTerms | CacheReason {
-  const { requester, plan } = request;
-  const { version, receivedAtMs, requestedAtMs = receivedAtMs } = response;
-  const rules = rulesFor(request, response);
-  if (typeof rules === 'string') return rules;
-  const terms = assess(response, requester.consent, rules);
-  if (typeof terms === 'string') return terms;
-  if (lacksSharingDirective(requester, response)) return 'authorization';
-  if (displacesAsset(request, response)) return 'temporary-status';
-  terms.isCookieless = requester.credential !== 'cookie';
-  if (!requester.hasAuthorization) terms.lacksAuthorization = true;
-  if (version) terms.version = version;
-  if (plan.scope.text) terms.scope = plan.scope.text;
-  // A response may have expired in a cache behind the gateway.
-  const isFresh = !isNeverFresh(terms, plan.policy) && priorAge(response, requestedAtMs) < terms.lifetimeMs;
-  return (isFresh ? terms : termsWithoutLifetime(request, response, terms)) as StoringTerms | CacheReason;
-}
-
-/**
- * RFC 9111 §3.5: a response to the gateway's own `Authorization` must allow sharing too, because the backend may take
- * the user from another header.
- */
-function lacksSharingDirective({ hasGatewayCredential }: Requester, { fields }: ArrivedResponse): boolean {
-  return (
-    hasGatewayCredential && consentRefusal(cacheControlOf(fields).directives, 'authorization') !== undefined
-  );
-}
-
-/**
- * Decides about a response that is stale on arrival. It is normally stored only for anonymous requests: frameworks send
- * personal responses with a validator and without `private`, and the validators of two users can be equal.
- */
-function termsWithoutLifetime(
-  { requester, store, key }: StoringRequest,
-  { status, fields }: ArrivedResponse,
-  terms: ResponseTerms,
-): ResponseTerms | CacheReason {
-  // Express gives every error and redirect an ETag. The policy's `stale` settings would serve them to others.
-  if (!takesDefaultLifetime(status) && !allowsReuse(terms))
-    return status >= 400 ? 'no-lifetime' : 'temporary-status';
-  if (requester.isPersonal) return allowsReuse(terms) ? terms : 'personal';
-  const { fragment } = requester;
-  if (fragment === 0) return { ...terms, isAnonymous: true };
-  const displacesPage = store
-    .lookup(key)
-    .some(({ response }) => !response.terms.fragment && fieldOf(response, 'vary') === fields.get('vary'));
-  return displacesPage ? 'fragment' : { ...terms, isAnonymous: true, fragment };
-}
-
-/**
- * Whether the backend's own `stale-while-revalidate` allows serving the response without validation, as a lifetime
- * would.
- */
-function allowsReuse(terms: ResponseTerms): boolean {
-  return graceMs(terms, {}, 'staleWhileRevalidateMs') > 0;
-}
-
-/**
- * Whether an error, redirect or HTML fallback page would replace the variant index of an old version's immutable asset,
- * and with it all variants. Any other response is the asset's new content.
- */
-function displacesAsset(
-  { store, uriKey, plan }: StoringRequest,
-  { status, fields, receivedAtMs }: ArrivedResponse,
-): boolean {
-  if (!plan.policy.followsRollouts || (status < 300 && !isHtml(fields))) return false;
-  const index = store.lookup(uriKey)[0]?.response;
-  if (index?.status !== VARIANT_INDEX_STATUS || !isRetiredAsset(plan, index)) return false;
-  return usabilityOf(index, { nowMs: receivedAtMs, request: NO_TERMS, policy: plan.policy }) === 'fresh';
-}
-
-/** Predicts the terms for an anonymous request without filters and snippets. The result cannot be stored. */
-export function predictTerms(response: ArrivedResponse, rules: StoringRules): ReturnType<typeof assess> {
-  return assess(response, undefined, rules);
-}
-
-/** Applies what filters and snippets have decided to the rules of the policy. */
-function rulesFor(
-  { exchange, plan, uriKey }: StoringRequest,
-  response: ArrivedResponse,
-): StoringRules | CacheReason {
-  const { status } = response;
-  const { cacheDirectives } = exchange;
-  if (cacheDirectives?.refusal !== undefined) return cacheDirectives.refusal;
-  // The key ignores a part of the query, so the redirect's target may have the same key. A stored redirect would then
-  // loop.
-  if (status > 300 && status < 400 && status !== 304 && plan.keys.ignoresPartOfQuery(exchange))
-    return 'ignored-query';
-  const directed = cacheDirectives?.snippet?.storing(response, uriKey.text);
-  if (typeof directed !== 'object') return directed ?? plan.rules;
-  const { lifetimeMs, ignoresSetCookie } = directed;
-  return { ...plan.rules, statusTtls: { [status]: lifetimeMs }, storesWithoutCookies: ignoresSetCookie };
-}
-
-/** Returns the first of `no-store`, `private` and `no-cache` that the response has. */
-export function restrictionOf(directives: Directives): CacheReason | undefined {
-  return (['no-store', 'private', 'no-cache'] as const).find((name) => directives.has(name));
-}
-
-/** The facts about a request that decide, with the response headers, whether its response is private. */
-export interface Recipient {
-  readonly isAuthenticated: boolean;
-  /** The only credential is a constant of the configuration, which names no user. */
-  readonly hasGatewayCredential: boolean;
-  /** The request has cookies under `RequirePublic`, so it may be that of a user whom only the backend knows. */
-  readonly hasCookies: boolean;
-  /** The cache policy stores responses without their cookies. */
-  readonly ignoresSetCookie: boolean;
-}
-
-/** Whether a response is for its requester alone. Filters cannot change that. */
-export function isPrivate(fields: Fields, recipient: Recipient): boolean {
-  const { directives } = cacheControlOf(fields);
-  if (restrictionOf(directives) || (fields.has('set-cookie') && !recipient.ignoresSetCookie)) return true;
-  if (forbidsSurrogates(fields)) return true;
-  if (recipient.hasCookies && directives.has('public') && !hasLifetime(fields)) return true;
-  return recipient.isAuthenticated && !(isShared(directives) && marksCount(fields, recipient));
-}
-
-/**
- * Whether `public` or `s-maxage` can make an authenticated user's response shared. That requires a lifetime from the
- * backend, because Express sends `public, max-age=0` with every file.
- */
-export function marksCount(fields: Fields, { hasGatewayCredential }: Recipient): boolean {
-  return hasGatewayCredential || hasLifetime(fields);
-}
-
-function hasLifetime(fields: Fields): boolean {
-  if (declaredLifetimeMs(fields) > 0) return true;
-  return (staleTerms(cacheControlOf(fields).directives).staleWhileRevalidateMs ?? 0) > 0;
-}
-
-/** The lifetime in the headers of a response that arrives now, or 0 if they give none. */
-export function declaredLifetimeMs(fields: Fields): number {
-  return givenLifetime({ fields, receivedAtMs: Date.now() }, cacheControlOf(fields)) ?? 0;
-}
-
-// — serving —
 
 /** A request that looks for a stored response. */
 export interface ServingRequest {
