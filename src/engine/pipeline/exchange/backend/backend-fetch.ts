@@ -5,7 +5,7 @@ import { UPSTREAM_RETRIES_TOTAL } from '../../../../shared/telemetry/engine-coun
 import { IS_CHECKING_MODE } from '../../../transport/pool.js';
 import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../../../transport/transport.js';
 import { Attempt } from '../attempts/attempt.js';
-import { Attempts, Pause, type Sender } from '../attempts/attempts.js';
+import { Attempts, type Sender } from '../attempts/attempts.js';
 import { isIdempotent, isSafe, isUnsent, mayReplay, statusOf } from '../attempts/retry-rules.js';
 import { TERMINATING_HEAD_MS, type VersionAttempt, VersionSearch } from '../attempts/version-search.js';
 import { BodyChunk } from '../body/body-chunk.js';
@@ -28,21 +28,10 @@ import { QueueEntry } from '../queue/backend-queue.js';
 import { applyBackendHooks } from '../steps/response-steps.js';
 import type { ClientResponse } from '../downstream/client-response.js';
 import type { ExchangeState } from '../exchange-state.js';
+import { AbandonedAttempt, keepsSlot } from './abandoned-attempt.js';
 import { checkTransition, type FetchState } from './fetch-state.js';
 import { followBackendEdit } from './follow-backend-edit.js';
 import type { RuleEntry } from '../exchange.js';
-
-/**
- * After its client disconnects, a request keeps its concurrency slot for at most `MAX_ABANDONED_MS`. Its
- * endpoint is checked every `ABANDONED_CHECK_MS` meanwhile.
- */
-const MAX_ABANDONED_MS = 60_000;
-const ABANDONED_CHECK_MS = 1_000;
-/**
- * The delay before the backend connection of a disconnected client is half-closed. Some backends react by
- * closing the connection while they keep working, which would free the concurrency slot too early.
- */
-const HALF_CLOSE_AFTER_MS = 2_000;
 
 /**
  * A shorter `grpc-timeout` is treated like a client that leaves. Otherwise any client could get endpoints ejected by
@@ -81,11 +70,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
    * is sent, to account for the stream's copy.
    */
   #isSendingWhole = false;
-  /**
-   * An attempt whose client has disconnected. It stays open and keeps its concurrency slot while the backend
-   * works.
-   */
-  #abandoned: { readonly stream: UpstreamStream; readonly timer: Pause } | undefined = undefined;
+  #abandoned: AbandonedAttempt | undefined = undefined;
 
   constructor(exchange: ExchangeState, response: ClientResponse) {
     this.#exchange = exchange;
@@ -588,47 +573,21 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     const leftMs = clock.timeLeftMs();
     const awaitsHead = body.done && upstreamHeadAt < upstreamStartedAt;
     this.attempt?.abandon(clock.ruleTimeoutMs, leftMs);
-    if (awaitsHead && this.#keepsSlot(stream)) this.#keepAbandoned(stream, leftMs);
+    const entry = this.#queueEntry;
+    if (awaitsHead && entry && keepsSlot(stream, entry)) this.#keepAbandoned(stream, entry, leftMs);
     else if (stream.onClientLeft) stream.onClientLeft(leftMs);
     else return;
     this.stream = undefined;
   }
 
-  /**
-   * Whether the request keeps its concurrency slot after its client has disconnected. Many backends keep
-   * working when the connection closes, so freeing the slot would exceed their limit. HTTP/2 can cancel the
-   * request instead.
-   */
-  #keepsSlot({ endpoint, isConnecting, isSending }: UpstreamStream): boolean {
-    return (
-      !isConnecting &&
-      !isSending &&
-      this.#queueEntry?.protects(endpoint) === true &&
-      this.#queueEntry.target.isHttp2 !== true
-    );
-  }
-
-  #keepAbandoned(stream: UpstreamStream, leftMs: number): void {
-    this.#queueEntry?.queue.abandon(this.#queueEntry);
-    const { wheel } = this.#exchange.services;
-    const endAt = wheel.now() + Math.min(leftMs, MAX_ABANDONED_MS);
-    let halfCloseAt = wheel.now() + HALF_CLOSE_AFTER_MS;
-    const timer = new Pause(() => {
-      const restMs = endAt - wheel.now();
-      if (restMs > 0 && this.#queueEntry?.protects(stream.endpoint)) {
-        wheel.arm(timer, Math.min(restMs, ABANDONED_CHECK_MS));
-        if (wheel.now() < halfCloseAt) return;
-        halfCloseAt = Infinity;
-        stream.halfClose?.(leftMs - HALF_CLOSE_AFTER_MS);
-      } else {
-        const isLate = restMs <= 0 && leftMs <= MAX_ABANDONED_MS;
-        if (isLate) this.attempt?.timedOut(this.#exchange.clock.ruleTimeoutMs);
-        stream.abort(isLate);
-        this.#endAbandoned();
-      }
+  #keepAbandoned(stream: UpstreamStream, entry: QueueEntry, leftMs: number): void {
+    const { clock, services } = this.#exchange;
+    this.#abandoned = new AbandonedAttempt(stream, entry, services.wheel);
+    this.#abandoned.watch(leftMs, (isLate) => {
+      if (isLate) this.attempt?.timedOut(clock.ruleTimeoutMs);
+      stream.abort(isLate);
+      this.#endAbandoned();
     });
-    this.#abandoned = { stream, timer };
-    timer.expire();
   }
 
   #discardLate({ status }: ResponseHead, isOver: boolean): WriteOutcome {
@@ -641,7 +600,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
 
   #endAbandoned(): void {
     if (!this.#abandoned) return;
-    this.#exchange.services.wheel.remove(this.#abandoned.timer);
+    this.#abandoned.stop();
     this.#abandoned = undefined;
     this.release();
   }
