@@ -103,7 +103,7 @@ export function withTrustedFirst(steps: readonly RuleStep[]): readonly RuleStep[
     const earliest = step.counts === 'identified' ? ordered.findLastIndex(authenticates) + 1 : 0;
     const position = ordered.findIndex((other, index) => index >= earliest && mustFollow(other, step.owner));
     if (position < 0) ordered.push(step);
-    else ordered.splice(position, 0, { ...step, isAdvanced: true });
+    else ordered.splice(position, 0, step);
   }
   return ordered;
 }
@@ -124,11 +124,11 @@ function addFilter(ordered: RuleStep[], filter: RuleControl, readers: readonly R
   ordered.splice(earlier.length, 0, filter);
   const [unchecked, checked] = splitAt(earlier, follows);
   if (checked.length > 0)
-    ordered.splice(unchecked.length, 0, { ...filter, isAdvanced: true, precheck: 'verdict' });
+    ordered.splice(unchecked.length, 0, { ...filter, precheck: 'verdict' });
   // An owner must not get at a value by denying the request with a built-in check.
   const check = unchecked.findIndex((step) => isLower(step, 'access'));
   if (check >= 0 && readers.some((reader) => isLessTrusted(reader, filter.owner)))
-    ordered.splice(check, 0, { ...filter, isAdvanced: true, precheck: 'removals' });
+    ordered.splice(check, 0, { ...filter, precheck: 'removals' });
 }
 
 /** An error page Service, and the response steps of TricksterFilters and snippets, run after a denial too. */

@@ -67,8 +67,6 @@ export interface RuleControl {
   readonly isListedBeforeAuth?: boolean;
   /** Its policy has chosen its position. It runs once, and no service is called again for its edits. */
   readonly phase?: Phase;
-  /** It runs earlier than its stage says, to precede a step of a less trusted owner. */
-  readonly isAdvanced?: boolean;
   /**
    * An additional, early run of a TricksterFilter. It hides what the filter removes, and with `verdict` it may also deny
    * or respond. All other edits are left to the filter's regular step, so the guards in between check the client's request.

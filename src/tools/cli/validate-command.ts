@@ -33,7 +33,6 @@ import { addMissingParents } from './missing-resources.js';
 import { statusProblems } from './status-problems.js';
 import { stepOrderWarnings } from './step-order-warnings.js';
 import { unsafeCaching } from './unsafe-caching.js';
-import { reorderedRules } from './reordered-rules.js';
 import { withIgnoredAccessAnnotations } from '../../control-plane/planning/ignored-access-annotations.js';
 import { absentTargets, plannedProblems } from '../../control-plane/planning/planned-problems.js';
 import { remedyText } from '../../shared/causes/object-problems.js';
@@ -88,7 +87,6 @@ export function validateCommand(paths: readonly string[], options: ValidateOptio
     ...acmeHints(state),
     ...unsafeCaching(state, configuration),
     ...stepOrderWarnings(state, configuration),
-    ...reorderedRules(state, configuration),
     ...missingParents(state),
     ...gatewayClassProblems(state, controllerName),
     ...ingressClassProblems(state, ingressSettings(loaded)),

@@ -44,10 +44,10 @@ function parse(text: string): readonly RuleStep[] {
   });
 }
 
-/** `!` marks a control that runs earlier than its stage. */
+/** `!` marks a precheck. */
 function print(steps: readonly RuleStep[]): string {
-  const nameOf = ({ key, counts, isAdvanced }: RuleControl) =>
-    key + (counts ? `:${counts}` : '') + (isAdvanced ? '!' : '');
+  const nameOf = ({ key, counts, precheck }: RuleControl) =>
+    key + (counts ? `:${counts}` : '') + (precheck ? '!' : '');
   return steps.map((step) => (isControl(step) ? nameOf(step) : step.type)).join(' ');
 }
 
@@ -120,7 +120,7 @@ const CASES: Readonly<Record<string, readonly [controls: string, listed: string,
   "counts for a Gateway before a route's snippet": [
     'limit@gateway service snippet',
     '',
-    'limit@gateway:anonymous service limit@gateway:identified! snippet seal',
+    'limit@gateway:anonymous service limit@gateway:identified snippet seal',
   ],
   "runs a Gateway's filter before a route's service": [
     'service script@gateway',
@@ -157,11 +157,11 @@ const CASES: Readonly<Record<string, readonly [controls: string, listed: string,
     '',
     'script@gateway script',
   ],
-  "runs a Gateway's ACL before a route's service": ['service acl@gateway', '', 'acl@gateway! service seal'],
+  "runs a Gateway's ACL before a route's service": ['service acl@gateway', '', 'acl@gateway service seal'],
   'advances a guard only past less trusted owners': [
     'snippet@operator snippet@gateway snippet@listener-set acl@gateway',
     '',
-    'snippet@operator snippet@gateway acl@gateway! snippet@listener-set',
+    'snippet@operator snippet@gateway acl@gateway snippet@listener-set',
   ],
   "does not advance a Gateway's response past a route's guard": [
     'script response@gateway',
