@@ -71,7 +71,7 @@ export const serviceAddress = {
       maxLength: 2048,
       pattern:
         '^(https://[^\\s/?#@]+|http://[a-z0-9-]+\\.[a-z0-9-]+\\.svc(\\.[a-z0-9.-]+)?(:[0-9]+)?)([/?][^\\s#]*)?$',
-      form: 'an https URL such as "https://issuer.example.com/keys"',
+      form: 'an https URL such as "https://example.com/path", or http://NAME.NAMESPACE.svc',
       description:
         'An https URL, or http://NAME.NAMESPACE.svc. A Service in another namespace needs the same ReferenceGrant as a backendRef.',
     }),

@@ -17,7 +17,7 @@ export const tlsSection = section(
   {
     default_certificate: Type.Optional(
       value(readSource, {
-        otherwise: 'the handshake is refused',
+        otherwise: "an unknown name is refused, and a client without one gets a listener's certificate",
         isLive: true,
         meaning:
           'The certificate for clients that send no server name or an unknown one: a Secret (`namespace/name`), a directory with `tls.crt` and `tls.key`, or a PEM file with both. Start a path with `./` if it looks like a Secret.',
