@@ -23,7 +23,7 @@ reference/cache-behavior.md:
   Only responses to GET are stored:
     - never stores the response to a POST
   No request header changes that:
-    - is not served on a request's say-so
+    - is not served because of a request directive
   Errors and temporary redirects without a lifetime are not stored:
     - that has only an ETag
   never removes or replaces a header that a signature covers:

@@ -30,7 +30,7 @@ describe('loadOptions', () => {
     });
   }
 
-  it('names a file that is not there', () => {
+  it('reports the path of a missing file', () => {
     expect(() => loadOptions(directory.at('none.yaml'))).to.throw(/none\.yaml cannot be read: ENOENT/);
   });
 });

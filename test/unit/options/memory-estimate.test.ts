@@ -19,14 +19,14 @@ describe('the sizing rule of the manual', () => {
         .map((cell) => cell.replaceAll(/[ ,*]/g, '')),
     );
 
-  it('has the costs of the estimate', () => {
+  it('lists the same costs as the memory estimate', () => {
     const costs = rows
       .slice(0, -3)
       .map((cells) => cells.slice(0, 2).map((cell) => (parseSize(cell) ?? 0) / 1024));
     expect(costs).to.deep.equal(Object.values(MEMORY_COSTS).map(({ process, worker }) => [process, worker]));
   });
 
-  it('has an example with the result of the estimate', () => {
+  it('has an example whose result equals the memory estimate', () => {
     const [rules = 0, backends = 0, controls = 0, certificates = 0, patterns = 0] = rows
       .slice(2)
       .map((cells) => Number(cells[2]));

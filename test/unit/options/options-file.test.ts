@@ -23,7 +23,7 @@ describe('OptionsFile', () => {
     return { file, before: options, after: file.reload() };
   }
 
-  it('takes up what can change and names what waits for a restart', () => {
+  it('applies live keys on a reload, and lists the keys that need a restart', () => {
     const { after } = change(
       'engine: {workers: 1}',
       `engine: {workers: 2}
@@ -52,14 +52,14 @@ demo_origin: {listen_ports: [1]}`,
     ]);
   });
 
-  it('has nothing that waits any more when the file matches the running options again', () => {
+  it('lists no pending key after the change is reverted in the file', () => {
     const { file, before } = change('engine: {workers: 1}', 'engine: {workers: 2}');
     expect(file.options, 'nothing was taken up').to.equal(before);
     write('engine: {workers: "1"}\nmetrics:\ncaches: {default: {filesystem: {max_size_bytes: 1024Mi}}}');
     expect(file.reload()).to.deep.equal({ options: before, changed: [], waiting: [] });
   });
 
-  it('lets a class parameter wait with the cache that it names', () => {
+  it('defers a class parameter that refers to a new cache until the restart', () => {
     const { after } = change(
       'kubernetes: {defaults: {cache_name: default, timeout: 1s}}',
       'kubernetes: {defaults: {cache_name: big, timeout: 2s}}\ncaches: {default: {}, big: {}}',
@@ -69,7 +69,7 @@ demo_origin: {listen_ports: [1]}`,
     expect([...after.waiting].sort()).to.deep.equal(['caches.big', 'kubernetes.defaults.cache_name']);
   });
 
-  it('keeps what held when the file has a fault or is gone', () => {
+  it('keeps the active options if the file is invalid or missing', () => {
     const { file, before, after } = change('logging: {log_level: warn}', 'loging: {log_level: debug}');
     expect(after.options).to.equal(before);
     expect(after.fault).to.include('loging: unknown key, did you mean logging?');
@@ -79,7 +79,7 @@ demo_origin: {listen_ports: [1]}`,
     expect(file.reload()).to.have.nested.property('options.logging.level', 'debug');
   });
 
-  it('lets flags win each time', () => {
+  it('gives flags precedence over the file after every reload', () => {
     const path = write('');
     const file = new OptionsFile(path, { logging: { log_level: 'error' } });
     write('logging: {log_level: debug}');

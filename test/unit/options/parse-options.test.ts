@@ -4,7 +4,7 @@ import { DEFAULT_LISTENER_SETTINGS } from '../../../src/shared/ir/listener.js';
 import { parseOptions } from '../../../src/options/parse-options.js';
 
 describe('parseOptions', () => {
-  it('gives every default for an empty file', () => {
+  it('returns all defaults for an empty file', () => {
     const options = parseOptions('', 'conf.yaml');
     expect(options.management).to.deep.equal({
       address: '127.0.0.1',
@@ -128,11 +128,11 @@ describe('parseOptions', () => {
     });
   }
 
-  it('never quotes a broken line: a password may stand in it', () => {
+  it('never quotes an invalid line, which may contain a password', () => {
     expect(() => parseOptions('mgmt: {}\npassword: "secret', 'conf.yaml')).to.throw(/line 2: (?!.*secret)/s);
   });
 
-  it('takes sizes, numbers, flags and levels as people write them', () => {
+  it('accepts the common spellings of sizes, numbers, booleans and log levels', () => {
     const options = parseOptions(
       `caches: {default: {memory: {max_size_bytes: 512Mi}, max_object_size_bytes: "10485760"}}
 listeners: {"443": {max_request_body_size_bytes: 10MB, proxy_protocol: "true"}, default: {max_request_body_size_bytes: -1}}
@@ -149,7 +149,7 @@ logging: {log_level: WARNING}`,
     expect(options.logging.level).to.equal('warn');
   });
 
-  it('takes 0s for no time limit', () => {
+  it('reads 0s as no time limit', () => {
     const { listeners } = parseOptions(
       'listeners: {default: {keep_alive_timeout: 0s}, "80": {keep_alive_timeout: 620s}}',
       'test',
@@ -158,7 +158,7 @@ logging: {log_level: WARNING}`,
     expect(listeners['80']?.keepAliveTimeoutMs).to.equal(620_000);
   });
 
-  it('takes a key without a value for an absent one', () => {
+  it('treats a key without a value as absent', () => {
     const text = 'mgmt:\nkubernetes:\n  defaults:\n    timeout:\ncaches:\n  default:\n  big:\n';
     const { caches, ...options } = parseOptions(text, 'test');
     const { caches: defaultCaches, ...defaults } = parseOptions('', 'test');
@@ -166,7 +166,7 @@ logging: {log_level: WARNING}`,
     expect(caches).to.deep.equal({ ...defaultCaches, big: defaultCaches['default'] });
   });
 
-  it('lets overrides win over the file', () => {
+  it('gives overrides precedence over the file', () => {
     const overrides = { engine: { workers: 3 }, logging: {} };
     const options = parseOptions('engine: {workers: 1, wire: net}', 'test', overrides);
     expect(options.engine).to.include({ workers: 3, transport: 'net' });

@@ -9,7 +9,7 @@ import {
 } from '../../../../src/control-plane/graph/nodes/class-parameters.js';
 
 describe('the controls of the configuration file', () => {
-  it('inline the rewriters that they name', () => {
+  it('include the rewriters that they refer to', () => {
     const options = parseOptions(
       `
 request_rewriters:
@@ -41,7 +41,7 @@ rules:
     });
   });
 
-  it('that cannot be carried out are named, and are not there', () => {
+  it('are reported and omitted if they cannot be built', () => {
     const rule = (rest: string): string => `{ input_source: path, operation: rmatch, ${rest} }`;
     const options = parseOptions(
       `rules: { a: ${rule('egress_req_rewriter_name: none')}, b: ${rule("cases: { '1': { matches: ['('] } }")} }`,
@@ -54,7 +54,7 @@ rules:
     expect([...controls.keys()]).to.deep.equal([]);
   });
 
-  it('can be named by the parameters of a class, beside caches', () => {
+  it('can be referred to by class parameters, as caches can', () => {
     const options = parseOptions(
       `
 caches: { objects: {} }

@@ -98,7 +98,7 @@ const under = (policy: Partial<CachePolicy>, rules: Partial<storingGate.StoringR
 });
 
 describe('the permission to store', () => {
-  it('is withheld if a filter or a snippet refuses it', () => {
+  it('is denied if a filter or a snippet forbids storing', () => {
     const snippet = { setsLifetime: true, hasConditions: true, storing: () => 'proxy-no-cache' as const };
     expect(offer(headersOf(FRESH), { exchange: exchangeOf({ refusal: 'set-cookie' }) })).to.equal(
       'set-cookie',
@@ -106,7 +106,7 @@ describe('the permission to store', () => {
     expect(offer(headersOf(FRESH), { exchange: exchangeOf({ snippet }) })).to.equal('proxy-no-cache');
   });
 
-  it("takes a snippet's lifetime, and withholds the cookie that it ignores", () => {
+  it("uses a snippet's lifetime, and omits the Set-Cookie that the snippet ignores", () => {
     const snippet = {
       setsLifetime: true,
       hasConditions: false,
@@ -117,7 +117,7 @@ describe('the permission to store', () => {
     ).to.deep.include({ lifetimeMs: 5, withheld: ['set-cookie'], negative: false });
   });
 
-  it('is withheld from a redirect if the key ignores a part of the query', () => {
+  it('is denied for a redirect if the key ignores a part of the query', () => {
     const refused = (ignoresQuery: boolean) =>
       [200, 300, 301, 304, 308, 400].filter(
         (status) => offer(headersOf(FRESH), { status, ignoresQuery }) === 'ignored-query',
@@ -125,30 +125,30 @@ describe('the permission to store', () => {
     expect([refused(true), refused(false)]).to.deep.equal([[301, 308], []]);
   });
 
-  it('is withheld from errors and temporary redirects that have only an ETag', () => {
+  it('is denied for errors and temporary redirects that have only an ETag', () => {
     expect([302, 400].map((status) => offer(headersOf(''), { status }))).to.deep.equal([
       'temporary-status',
       'no-lifetime',
     ]);
   });
 
-  it('does not follow from must-revalidate if the gateway has authenticated the user', () => {
+  it('is denied despite must-revalidate if the gateway has authenticated the user', () => {
     expect(offer(headersOf('max-age=60, must-revalidate'), { requester: USER })).to.equal('authorization');
   });
 
-  it('does not follow from s-maxage if cookies require public', () => {
+  it('is denied despite s-maxage under RequirePublic', () => {
     const rules = new RequesterRules({ ...CACHING_POLICY, cookiesRequirePublic: true });
     const requester = new Requester(new FakeExchange({ headers: { cookie: 'sid=ann' } }), rules);
     expect(offer(headersOf('s-maxage=60'), { requester })).to.equal('cookie');
   });
 
-  it('is predicted for an anonymous request', () => {
+  it('can be predicted without a request, as for an anonymous client', () => {
     expect(storingGate.predictTerms({ status: 200, fields: headersOf(FRESH), receivedAtMs: 0 }, RULES)).to.include({
       lifetimeMs: 60_000,
     });
   });
 
-  it('makes the result of a query neither fresh nor anonymous', () => {
+  it('gives a time-series result no lifetime, and does not mark it as anonymous', () => {
     expect(resultTerms({} as SharedResult, 5)).to.include({
       lifetimeMs: 0,
       staleWhileRevalidateMs: 5,
@@ -157,7 +157,7 @@ describe('the permission to store', () => {
     });
   });
 
-  it('is not requested for a HEAD request that refreshes', () => {
+  it('is not needed for a HEAD request that forces a refresh, which bypasses the cache', () => {
     const exchanges = [
       exchangeOf({ isRefresh: true }, 'HEAD'),
       exchangeOf({ isRefresh: true }),
@@ -181,17 +181,17 @@ describe('isPrivate', () => {
       ...audience,
     });
 
-  it('obeys each restricting directive', () => {
+  it('is true for no-store, private and no-cache', () => {
     for (const control of ['private', 'no-store', 'no-cache'])
       expect(isPrivate(headersOf(`public, ${control}`))).to.equal(true);
   });
 
-  it('counts a cookie unless the policy ignores it', () => {
+  it('is true for Set-Cookie, unless the policy ignores that header', () => {
     const fields = headersOf(FRESH, 'set-cookie', 'a=1');
     expect([isPrivate(fields), isPrivate(fields, { ignoresSetCookie: true })]).to.deep.equal([true, false]);
   });
 
-  it("counts a user's response unless it is public and has a lifetime", () => {
+  it('is true for an authenticated user, unless the response is public and has a lifetime', () => {
     const isUsers = (control: string): boolean => isPrivate(headersOf(control), { isAuthenticated: true });
     for (const control of [FRESH, 'public', 'public, max-age=0', 's-maxage=0, max-age=60'])
       expect(isUsers(control), control).to.equal(true);
@@ -199,7 +199,7 @@ describe('isPrivate', () => {
       expect(isUsers(control), control).to.equal(false);
   });
 
-  it("needs no lifetime beside public for the gateway's own credential", () => {
+  it("is false for a public response without a lifetime if the only credential is the gateway's", () => {
     const audience = { isAuthenticated: true, hasGatewayCredential: true };
     expect([FRESH, 'public'].map((control) => isPrivate(headersOf(control), audience))).to.deep.equal([
       true,
@@ -225,7 +225,7 @@ describe('the permission to serve', () => {
     expect(groundsOf(objectOf(headersOf(`public, ${FRESH}`)), { requester: USER })).to.deep.equal(ALL);
   });
 
-  it('is given for a fresh response to a request that could not refresh it', () => {
+  it("is given for a fresh response, even if the request's own revalidation could not be stored", () => {
     expect(groundsOf(objectOf(headersOf(FRESH)), { requester: BEARER })).to.deep.equal(ALL);
   });
 
@@ -276,7 +276,7 @@ describe('the permission to serve', () => {
     expect(grounds).to.deep.equal([undefined, 'revalidate-behind']);
   });
 
-  it('is given in an outage for a page without a lifetime to a request for a part, but not the reverse', () => {
+  it('is given in an outage for a whole page without a lifetime in place of a fragment, but not the reverse', () => {
     const [fields, headers] = [headersOf('stale-if-error=60'), { 'hx-request': 'true' }];
     const htmx = requesterOf(new FakeExchange({ headers }));
     const part = objectOf(fields, { terms: termsOf(fields, { requester: htmx }) });
@@ -298,7 +298,7 @@ describe('the permission to serve', () => {
     );
   });
 
-  it('is required to join a running fetch, and to fall back on a stored response', () => {
+  it('also governs joining a running fetch, and falling back on a stored response', () => {
     const page = objectOf(headersOf(FRESH));
     const variant = objectOf(headersOf(FRESH), { selectors: [{ name: 'x-team', value: 'a', line: 'a' }] });
     const usesOf = (stored: StoredObject, requester: Requester) => {
@@ -425,7 +425,7 @@ describe('after a rollout', () => {
     });
 });
 
-describe('the permission to query', () => {
+describe('the permission for a time-series query to use the cache', () => {
   function permit(exchange: Exchange, changes: object = {}) {
     const unset = {
       bypass: undefined,
@@ -441,7 +441,7 @@ describe('the permission to query', () => {
     });
   }
 
-  it('is refused on a connection that has logged in at the backend', () => {
+  it('is denied on a connection that has logged in at the backend', () => {
     const exchange = new FakeExchange();
     expect(permit(exchange)).to.be.an('object');
     exchange.request.fields.setRemovedValues('authorization', ['connection-login 1 192.0.2.1']);
@@ -455,22 +455,22 @@ describe('the permission to query', () => {
     { snippet: { setsLifetime: true, hasConditions: true, storing: () => undefined } },
   ];
   for (const directives of snippets)
-    it(`is withheld after a snippet's ${JSON.stringify(directives)}`, () => {
+    it(`is denied after a snippet's ${JSON.stringify(directives)}`, () => {
       expect(permit(exchangeOf(directives))).to.equal('snippet');
     });
 
-  it('is withheld by a bypass rule and by a signature', () => {
+  it('is denied for a request that matches a bypass rule or is signed', () => {
     expect(permit(exchangeOf(), { bypass: { concerns: () => true } })).to.equal('policy');
     expect(permit(exchangeOf(), { stripper: { apply: () => false } })).to.equal('signed');
   });
 
-  it('is withheld for no-store, unless the policy ignores reloads', () => {
+  it('is denied for no-store, unless the policy ignores reloads', () => {
     const exchange = new FakeExchange({ headers: { 'cache-control': 'no-store' } });
     expect(permit(exchange)).to.equal('no-store');
     expect(permit(exchange, { reloads: { ignores: () => true } })).to.include({ isReload: false });
   });
 
-  it('is withheld from an authenticated caller without an identity', () => {
+  it('is denied for an authenticated caller without an identity', () => {
     const exchange = exchangeOf();
     exchange.caller = { user: '', identity: [], principal: '' };
     expect(permit(exchange)).to.equal('authorization');

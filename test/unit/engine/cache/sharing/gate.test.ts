@@ -16,7 +16,7 @@ const page = (control: string, body = 'page'): OriginResponse => ({
 
 describe('a response that was never fresh', () => {
   for (const control of ['', 'max-age=0', 'no-cache', 'public, max-age=0'])
-    it(`is not served on a request's say-so: "${control}"`, () => {
+    it(`is not served because of a request directive: "${control}"`, () => {
       const harness = new CacheHarness();
       harness.sendRequest({}, page(control));
       harness.pass(10);
@@ -36,7 +36,7 @@ describe('a response that was never fresh', () => {
       expect(harness.sendRequest({}, { breaks: 'before' }).status).to.equal(502);
     });
 
-  it('is served stale if it allows that itself', () => {
+  it('is served stale if its own Cache-Control allows that', () => {
     const harness = new CacheHarness();
     harness.sendRequest(ANN, page('max-age=0, stale-while-revalidate=60'));
     harness.pass(10);
@@ -63,7 +63,7 @@ describe('the revalidation of a response that may be personal', () => {
 
 describe('stale-while-revalidate', () => {
   for (const status of [302, 401, 500])
-    it(`of the policy does not spread a ${status} that has only an ETag`, () => {
+    it(`from the policy does not give other clients a ${status} that has only an ETag`, () => {
       const served = [status, 200].map((first) => {
         const harness = new CacheHarness({ policy: STALE_SETTINGS });
         harness.sendRequest({}, { status: first, headers: { etag: '"1"' } });
@@ -93,7 +93,7 @@ describe('stale-while-revalidate', () => {
     });
 });
 
-describe('a policy under which cookies require public', () => {
+describe('a policy with RequirePublic', () => {
   const policy = { cookiesRequirePublic: true, stripCookies: ['_ga'] };
 
   for (const [cookie, control, isStored] of [
@@ -107,7 +107,7 @@ describe('a policy under which cookies require public', () => {
       expect(harness.send().ended).to.equal(isStored);
     });
 
-  it('does not serve what was stored for a request with cookies before it applied', () => {
+  it('does not serve a response that an earlier policy stored for a request with cookies', () => {
     const harness = new CacheHarness();
     harness.sendRequest(ANN, page('s-maxage=60'));
     expect([
@@ -143,7 +143,7 @@ describe('a policy under which cookies require public', () => {
     });
   }
 
-  it('makes no user wait for another request', () => {
+  it('does not collapse a request with cookies into another request', () => {
     const harness = new CacheHarness({ policy });
     harness.send();
     for (const user of ['ann', 'bob']) harness.send({ headers: { cookie: `sid=${user}` } });
@@ -206,7 +206,7 @@ describe('a step that hides a header from the cache', () => {
     expect(harness.send({}, backend).body).to.equal('page');
   });
 
-  it('is not the policy itself, whose stripped cookies select no variant', () => {
+  it('differs from strip.cookies, whose removed cookies select no variant', () => {
     const harness = new CacheHarness({ policy: { stripCookies: ['_ga'] } });
     harness.sendRequest(
       { headers: { cookie: '_ga=1; lang=de' } },
@@ -232,8 +232,8 @@ describe('a 304', () => {
     });
 });
 
-describe('collapsing', () => {
-  it('stays off while responses cannot be shared, and returns with the first that can', () => {
+describe('request collapsing', () => {
+  it('is off while responses cannot be shared, and resumes after the first shareable one', () => {
     const harness = new CacheHarness();
     for (let second = 0; second < 20; second++) {
       harness.sendRequest({}, page('private'));
@@ -279,7 +279,7 @@ describe('an error that concerns one request', () => {
       expect(harness.sendRequest({}, page('max-age=60', 'file')).body).to.equal('file');
     });
 
-  it('leaves the stale response for others', () => {
+  it('does not remove the stale response that other clients get in an outage', () => {
     const harness = new CacheHarness();
     harness.sendRequest({}, page(RESERVE, 'old'));
     harness.pass(2_000);

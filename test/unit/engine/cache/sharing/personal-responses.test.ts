@@ -29,7 +29,7 @@ describe('a request header', () => {
       expect(isConfirmedByDate({}, { [name]: 'bob' })).to.equal(false);
     });
 
-  it('of a browser or a load balancer does not', () => {
+  it('is no credential if browsers or load balancers send it', () => {
     const names = `accept accept-encoding accept-language origin priority referer sec-ch-ua sec-fetch-dest sec-purpose
       traceparent upgrade-insecure-requests user-agent x-forwarded-for x-forwarded-host x-request-id
       akamai-origin-hop fastly-ff fastly-ssl x-appgw-trace-id x-azure-fdid x-azure-requestchain x-original-host
@@ -39,7 +39,7 @@ describe('a request header', () => {
     );
   });
 
-  it('with the constant value of a route filter does not', () => {
+  it('is no credential if a route filter sets it to a constant', () => {
     const backend = { ...backendOf(), constantHeaders: [{ name: 'X-Env', value: 'prod' }] };
     const isConfirmed = ['prod', 'ann'].map((value) => {
       const harness = new CacheHarness();
@@ -52,7 +52,7 @@ describe('a request header', () => {
     expect(isConfirmed).to.deep.equal([true, false]);
   });
 
-  it('in the key does not', () => {
+  it('is no credential if it is in the cache key', () => {
     const headers = { 'x-country': 'de' };
     expect(isConfirmedByDate(headers, headers, { keyHeaders: ['x-country'] })).to.equal(true);
   });
@@ -172,7 +172,7 @@ describe('a response without a lifetime', () => {
     expect(statuses).to.deep.equal([503, 200]);
   });
 
-  it('replaces only the failure of a personal request itself', () => {
+  it('replaces the error of one personal request, and the next one still reaches the backend', () => {
     const harness = new CacheHarness({ policy });
     harness.sendRequest({}, page('all'));
     expect(harness.sendRequest(ANN, { status: 500 }).body).to.equal('all');
@@ -204,7 +204,7 @@ describe('a response without a lifetime', () => {
       }
     });
 
-  it('keeps no request for a part of it waiting', () => {
+  it('does not make requests for its fragments wait for each other', () => {
     const harness = new CacheHarness({ policy });
     harness.sendRequest({}, page('page'));
     for (const _ of [1, 2, 3]) harness.send({ headers: { 'hx-request': 'true' } });
@@ -225,7 +225,7 @@ describe('a response without a lifetime', () => {
     ]);
   });
 
-  it('keeps a page apart from the part that htmx requests', () => {
+  it('is stored separately for a page and for the fragment that htmx requests', () => {
     const harness = new CacheHarness({ policy });
     const htmx = { headers: { 'hx-request': 'true' } };
     harness.sendRequest(htmx, page('part'));
@@ -312,7 +312,7 @@ describe("requests with the gateway's constant Authorization", () => {
 });
 
 describe("the policy's lifetime", () => {
-  it("ends with the backend's for a request with Authorization, in both directions", () => {
+  it("is limited to the backend's lifetime when a request with Authorization stores or reads a response", () => {
     const bearer = { headers: { authorization: 'a' } };
     for (const [first, second] of [
       [bearer, {}],
@@ -358,8 +358,8 @@ describe('the key and the description of a stored response', () => {
   });
 });
 
-describe('the key of series behind a proxy', () => {
-  it("has the original path, but neither the window nor the proxy's request ID", () => {
+describe('the time-series key of a request that came through another proxy', () => {
+  it("includes the original path, but neither the time range nor the proxy's request ID", () => {
     const keyOf = (tenant: string, end: string): string => {
       const target = `/query?end=${end}`;
       const headers = {
@@ -416,7 +416,7 @@ describe('requests with cookies under RequirePublic', () => {
     });
 });
 
-describe('a stale page for outages', () => {
+describe('a stale page that is kept for outages', () => {
   for (const headers of [{ 'set-cookie': 'sid=new' }, { 'cache-control': 'private' }])
     it(`is removed by ${JSON.stringify(headers)} only for a request without credentials`, () => {
       const statuses = [ANN, {}].map((request) => {

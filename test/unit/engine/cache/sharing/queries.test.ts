@@ -58,7 +58,7 @@ function signIn(user: string): (exchange: Exchange) => void {
 }
 
 describe('the gate, for time-series queries', () => {
-  it('keeps the stored keys of requests without other headers', () => {
+  it('keeps the stored key format for requests without additional headers', () => {
     const usual = { accept: '*/*', 'user-agent': 'Grafana', 'x-panel-id': '4', 'x-forwarded-host': 'a.test' };
     expect(keyOf(usual)).to.equal('');
     expect(keyOf({ ...usual, 'x-scope-orgid': 'a' })).to.equal('[[[],[],[],["a"],[],[],[],[],[]],[]]');
@@ -83,7 +83,7 @@ describe('the gate, for time-series queries', () => {
     expect(new Set(requests.map((headers) => keyOf(headers))).size).to.equal(requests.length);
   });
 
-  it('does not find what was stored while a header was ignored', () => {
+  it('changes the key when a header is no longer ignored', () => {
     const policy = { seriesIgnoredHeaders: ['accountid'] };
     expect(keyOf({ accountid: '1' }, { policy }))
       .to.equal(keyOf({}, { policy }))
@@ -115,7 +115,7 @@ describe('the gate, for time-series queries', () => {
     );
   });
 
-  it('withholds cookies and the headers that private names', () => {
+  it('does not share Set-Cookie, or the headers that the private directive lists', () => {
     const control = ['cache-control', 'private="x-quota"'];
     expect(resultOf([...control, 'x-quota', '5', 'set-cookie', 'a=1'])).to.deep.equal(control);
   });

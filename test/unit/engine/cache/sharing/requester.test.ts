@@ -46,7 +46,7 @@ describe('the cache key of a caller', () => {
       expect(ann).not.to.equal(bob);
     });
 
-  it('has the whole digest, in the form that is stored', () => {
+  it('contains the full digest of the identity, in the stored format', () => {
     expect(keyOf(requestBy(ANN))).to.equal('pageu4q49DsLvJtpsnRFDJVJ7AK0jEqIy722MY_5N9MehJbM');
   });
 
@@ -61,7 +61,7 @@ describe('the cache key of a caller', () => {
       .and.not.be.oneOf([keyOf(requestBy({}), SHARED), keyOf(requestBy(ANN), SHARED, 'other')]);
   });
 
-  it('is the anonymous one by default, and for a caller without a name', () => {
+  it('equals the anonymous key by default, and for a caller without a name', () => {
     expect(keyOf(requestBy(ANN), CACHING_POLICY)).to.equal('page');
     expect(keyOf(requestBy({ principal: '' }))).to.equal('page');
   });
@@ -145,7 +145,7 @@ describe('a requester', () => {
       });
   });
 
-  it('has no cookie if the gateway has removed its own, which would be personal at the backend', () => {
+  it('counts as having no cookie after the gateway has removed its own cookie', () => {
     const policy = { ...PER_USER, bypassCookies: ['*'] };
     const [removed, forwarded] = [true, false].map((isRemoved) => {
       const exchange = requestBy(ANN, { cookie: '__Host-trickster-oidc-1234abcd-0=a' });

@@ -38,7 +38,7 @@ function assessed({ flat, status = 200, authorized = false, rules = {} }: Omit<C
   );
 }
 
-describe('assess', () => {
+describe('the storability check of RFC 9111', () => {
   const cc = (value: string): string[] => ['cache-control', value];
   const refused: readonly (Case & { readonly word: string })[] = [
     { name: 'no-store', flat: cc('max-age=60, No-Store'), word: 'no-store' },
@@ -252,10 +252,10 @@ describe('assess', () => {
   });
 });
 
-describe('age', () => {
+describe('the age of a response on arrival', () => {
   const age = (flat: string[], delayMs = 0): number => initialAge(new FieldList(flat), NOW - delayMs, NOW);
 
-  it('is the larger of what was reported and what Date shows, and counts the delay', () => {
+  it('is the larger of the Age header plus the response delay, and the age according to Date', () => {
     expect(age(['date', DATE])).to.equal(0);
     expect(age(['date', DATE, 'age', '30'])).to.equal(30_000);
     expect(age(['date', at(-40_000), 'age', '30'])).to.equal(40_000);
@@ -269,7 +269,7 @@ describe('age', () => {
   });
 });
 
-describe('usability', () => {
+describe('the usability of a stored response', () => {
   const stored = (directives: string, flat: string[] = []): StoredResponse => {
     const terms = assessed({ flat: ['cache-control', directives, ...ETAG, ...flat] });
     if (typeof terms === 'string') throw new Error(terms);
@@ -320,12 +320,12 @@ describe('usability', () => {
     });
   }
 
-  it('is bounded by the policy at any time', () => {
+  it('is limited by the current policy', () => {
     expect(usabilityOf(stored('max-age=60'), context(9_999, '', 10_000))).to.equal('fresh');
     expect(usabilityOf(stored('max-age=60'), context(10_000, '', 10_000))).to.equal('validate');
   });
 
-  it('stands in for errors as RFC 5861 allows', () => {
+  it('includes replacing errors, as far as RFC 5861 allows', () => {
     const stands = (response: string, afterMs: number, request = ''): boolean =>
       standsInForError(stored(response), context(afterMs, request));
     expect(stands('max-age=1, stale-if-error=60', 61_000)).to.equal(true);

@@ -10,7 +10,7 @@ type Settings = Partial<CachePolicy>;
 
 const PUBLIC = { headers: { 'cache-control': 'public, max-age=60' } };
 
-describe('an edit of whose responses are stored', () => {
+describe("an edit of a policy's storing scope", () => {
   const edits: readonly (readonly [stricter: Settings, looser: Settings])[] = [
     [{}, { keyIgnoredHeaders: ['x-a'] }],
     [{ keyIgnoredHeaders: ['x-a'] }, { keyIgnoredHeaders: ['x-*'] }],
@@ -22,7 +22,7 @@ describe('an edit of whose responses are stored', () => {
     [{}, { storesWithoutCookies: true }],
   ];
   for (const [stricter, looser] of edits)
-    it(`keeps entries from ${JSON.stringify(stricter)} to ${JSON.stringify(looser)}, and not back`, () => {
+    it(`keeps the entries when ${JSON.stringify(stricter)} becomes ${JSON.stringify(looser)}, but not the reverse`, () => {
       const isKept = (before: Settings, after: Settings): boolean => {
         const harness = new CacheHarness({ policy: before });
         harness.sendRequest({}, PUBLIC);
@@ -78,7 +78,7 @@ describe('an edit of whose responses are stored', () => {
   });
 });
 
-describe("the owner of a rule's entries", () => {
+describe('the part of the cache key that identifies a rule', () => {
   const match = (value: string, rest: Partial<HttpMatch> = {}): HttpMatch => ({
     path: { type: 'prefix', value },
     headers: [],
@@ -109,7 +109,7 @@ describe("the owner of a rule's entries", () => {
     expect(ownerOf([match('/a', TENANT)])).not.to.equal(ownerOf([match('/a')]));
   });
 
-  it('is that of 0.7.0, or has it as the previous one', () => {
+  it('equals that of 0.7.0, or falls back to it in lookups', () => {
     expect([
       ownerOf([match('/a')]),
       ownerOf([match('/a', GET)], { bypassCookies: ['*'], storesWithoutCookies: true }, previousOwnerOf),

@@ -34,7 +34,7 @@ describe('AccessControls', () => {
     };
   }
 
-  it('replaces a control under the rules that name it', () => {
+  it('applies a changed control to rules that are already compiled', () => {
     const controls = new AccessControls(CONTROL_REGISTRY, controlServices());
     controls.apply(tableOf(open));
     const status = statusOf(controls, [KEY]);
@@ -43,7 +43,7 @@ describe('AccessControls', () => {
     expect(status()).to.equal(403);
   });
 
-  it('invariant 6: a control that is not there denies every client, until it is', () => {
+  it('invariant 6: a missing control denies every request until it is added', () => {
     const controls = new AccessControls(CONTROL_REGISTRY, controlServices());
     const status = statusOf(controls, [KEY]);
     expect(status()).to.equal(500);
@@ -55,13 +55,13 @@ describe('AccessControls', () => {
     expect(status()).to.equal(200);
   });
 
-  it('runs all of them, in order', () => {
+  it('runs the controls of a rule in order, until one denies the request', () => {
     const controls = new AccessControls(CONTROL_REGISTRY, controlServices());
     controls.apply(tableOf(open, ipAclOf({ key: 'b', default: 'deny', status: 404 }), ipAclOf({ key: 'c' })));
     expect(statusOf(controls, [KEY, 'b', 'c'])()).to.equal(404);
   });
 
-  it('takes credentials out when everybody who needs them has seen them, and nothing that comes later', () => {
+  it('removes the credentials after the last authenticator, so that no later control sees them', () => {
     const basicAuth = (key: string): PlainControl => ({
       key,
       type: 'authentication',
