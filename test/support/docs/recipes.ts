@@ -115,7 +115,7 @@ async function limitsOneClient(site: RecipeSite): Promise<void> {
 }
 
 const CACHES: readonly Recipe[] = [
-  ...[BASIC_CACHE, '../README.md#Install in a cluster', 'guides/rollouts.md#Turn it on'].map((section) => ({
+  ...[BASIC_CACHE, '../README.md#trickster-gateway', 'guides/rollouts.md#Turn it on'].map((section) => ({
     sections: [section],
     visitors: MEMBERS,
     check: storesNoMembersPage,
