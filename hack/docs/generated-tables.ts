@@ -19,8 +19,8 @@ import { cachePolicySettings } from '../../src/control-plane/apis/policy/trickst
 import { TricksterTrafficPolicySchema } from '../../src/control-plane/apis/policy/traffic/trickster-traffic-policy.js';
 import { RESPONSE_REASONS } from '../../src/shared/ir/cache-reasons.js';
 import { causeTables, proxyErrorTable } from './cause-tables.js';
-import { fieldRows } from './field-rows.js';
-import { liveKeys, optionRows } from './option-rows.js';
+import { fieldRows, withoutRepeatedMeanings } from './field-rows.js';
+import { liveKeys, optionRows, withoutRepeatedSection } from './option-rows.js';
 import { SETTINGS_HEAD, settingsRows } from './settings-table.js';
 
 interface Boundary {
@@ -43,7 +43,7 @@ export const GENERATED_TABLES: Readonly<Record<string, Readonly<Record<string, (
     options: () =>
       table(
         ['Key', 'Default', 'Meaning'],
-        optionRows(OptionsSchema).map((row) => [`\`${row.key}\``, row.default, linkedFromDocs(row.meaning)]),
+        withoutRepeatedSection(optionRows(OptionsSchema)).map((row) => [`\`${row.key}\``, row.default, linkedFromDocs(row.meaning)]),
       ),
     'class parameters': () => linkedFromDocs(classParameters()),
   },
@@ -60,7 +60,7 @@ export const GENERATED_TABLES: Readonly<Record<string, Readonly<Record<string, (
           ['`%%`', 'a percent sign'],
         ],
       ),
-    'access log fields': () => pairs(['Field', 'Value'], JSON_FIELDS),
+    'access log fields': () => jsonFields(),
     terminations: () => pairs(['Termination', 'Meaning'], TERMINATIONS),
   },
   'docs/reference/cache-status.md': { reasons: cacheReasons },
@@ -101,6 +101,19 @@ export const GENERATED_TABLES: Readonly<Record<string, Readonly<Record<string, (
   },
 };
 
+/** A field that equals the token of its name is not described again. */
+function jsonFields(): string {
+  const fields = Object.entries(JSON_FIELDS);
+  const tokens = fields.filter(([name, meaning]) => ACCESS_LOG_EXTENSIONS.get(name)?.meaning === meaning);
+  return table(
+    ['Field', 'Value'],
+    [
+      ...fields.filter((field) => !tokens.includes(field)).map(([name, meaning]) => [`\`${name}\``, meaning]),
+      [codeList(tokens.map(([name]) => name).join(' ')), 'The same as the token `%{name}x`'],
+    ],
+  );
+}
+
 function codeList(words: string): string {
   return words.replace(/\S+/g, '`$&`').replace(/\s+/g, ', ');
 }
@@ -131,7 +144,7 @@ function fields(settings: TProperties): string {
   const schema: TSchema = Type.Omit(Type.Object(settings), ['targetRefs', 'targetSelectors']);
   return table(
     ['Field', 'Value', 'Meaning'],
-    fieldRows(schema).map(({ path, value, meaning }) => [`\`${path}\``, value, meaning]),
+    withoutRepeatedMeanings(fieldRows(schema)).map(({ path, value, meaning }) => [`\`${path}\``, value, meaning]),
   );
 }
 

@@ -33,6 +33,15 @@ export function optionRows(
   return element ? optionRows(element, [...path, `<${facts.named ?? 'name'}>`], isLive) : [];
 }
 
+/** `healthcheck` has the schema of a named health check, so its keys are listed only once. */
+export function withoutRepeatedSection(rows: readonly OptionRow[]): readonly OptionRow[] {
+  const meaning = 'The default health check, with the keys of `healthchecks.<name>`.';
+  return rows.flatMap((row, index) => {
+    if (!row.key.startsWith('healthcheck.')) return row;
+    return rows[index - 1]?.key.startsWith('healthcheck.') ? [] : { ...row, key: 'healthcheck', default: '', meaning };
+  });
+}
+
 /** The keys whose changes need no restart. A section stands for its keys if that holds for all of them. */
 export function liveKeys(rows: readonly OptionRow[]): readonly string[] {
   return [...Map.groupBy(rows, ({ key }) => key.split('.')[0] ?? key)].flatMap(([section, members]) =>

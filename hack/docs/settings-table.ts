@@ -13,20 +13,23 @@ const COLUMNS: Readonly<Record<string, readonly Kind[]>> = {
   UDP: ['udp'],
 };
 
-export const SETTINGS_HEAD: readonly string[] = ['Setting', ...Object.keys(COLUMNS)];
+export const SETTINGS_HEAD: readonly string[] = ['Settings', ...Object.keys(COLUMNS)];
 
-/** A nested field has a line only if it has an exception of its own. */
+/** Settings that apply to the same traffic share a row. A nested field is listed only if it has an exception of its own. */
 export function settingsRows(): readonly (readonly string[])[] {
-  return SETTINGS.filter(({ name, field, except }) => name === field || except.length > 0).map((setting) => [
-    titleOf(setting),
-    ...Object.values(COLUMNS).map((kinds) => cellOf(setting, kinds)),
+  const rows = SETTINGS.filter(({ name, field, except }) => name === field || except.length > 0).map(
+    (setting) => ({ title: titleOf(setting), cells: Object.values(COLUMNS).map((kinds) => cellOf(setting, kinds)) }),
+  );
+  return [...Map.groupBy(rows, ({ cells }) => cells.join()).values()].map((alike) => [
+    alike.map(({ title }) => title).join(', '),
+    ...(alike[0]?.cells ?? []),
   ]);
 }
 
 function titleOf({ name, attach, value }: Setting): string {
   if (attach) return name.replace(/ (\S+)$/, ' `$1`');
-  if (value === undefined) return `Class parameter \`${name}\``;
-  return name.startsWith('cache:') ? `Cache policy \`${name.replace('cache:', '')}\`` : `\`${name}\``;
+  if (value === undefined) return `class parameter \`${name}\``;
+  return name.startsWith('cache:') ? `cache policy \`${name.replace('cache:', '')}\`` : `\`${name}\``;
 }
 
 function cellOf({ name, kinds, except }: Setting, column: readonly Kind[]): string {
