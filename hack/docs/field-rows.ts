@@ -24,14 +24,6 @@ export function fieldRows(
   );
 }
 
-/** A long description that an earlier field has too is replaced by a reference to that field. */
-export function withoutRepeatedMeanings(rows: readonly FieldRow[]): readonly FieldRow[] {
-  return rows.map((row) => {
-    const first = rows.find(({ meaning }) => meaning === row.meaning) ?? row;
-    return first === row || row.meaning.length < 80 ? row : { ...row, meaning: `See \`${first.path}\`.` };
-  });
-}
-
 function rowsOf(field: SchemaNode, path: string, listed: Map<string, string>): readonly FieldRow[] {
   const row = { path, value: valueOf(field), meaning: (field.description ?? '').replaceAll('|', '\\|') };
   const parent = field.items ?? field;

@@ -19,7 +19,7 @@ import { cachePolicySettings } from '../../src/control-plane/apis/policy/trickst
 import { TricksterTrafficPolicySchema } from '../../src/control-plane/apis/policy/traffic/trickster-traffic-policy.js';
 import { RESPONSE_REASONS } from '../../src/shared/ir/cache-reasons.js';
 import { causeTables, proxyErrorTable } from './cause-tables.js';
-import { fieldRows, withoutRepeatedMeanings } from './field-rows.js';
+import { fieldRows } from './field-rows.js';
 import { liveKeys, optionRows, withoutRepeatedSection } from './option-rows.js';
 import { SETTINGS_HEAD, settingsRows } from './settings-table.js';
 
@@ -43,7 +43,11 @@ export const GENERATED_TABLES: Readonly<Record<string, Readonly<Record<string, (
     options: () =>
       table(
         ['Key', 'Default', 'Meaning'],
-        withoutRepeatedSection(optionRows(OptionsSchema)).map((row) => [`\`${row.key}\``, row.default, linkedFromDocs(row.meaning)]),
+        withoutRepeatedSection(optionRows(OptionsSchema)).map((row) => [
+          `\`${row.key}\``,
+          row.default,
+          linkedFromDocs(row.meaning),
+        ]),
       ),
     'class parameters': () => linkedFromDocs(classParameters()),
   },
@@ -144,7 +148,11 @@ function fields(settings: TProperties): string {
   const schema: TSchema = Type.Omit(Type.Object(settings), ['targetRefs', 'targetSelectors']);
   return table(
     ['Field', 'Value', 'Meaning'],
-    withoutRepeatedMeanings(fieldRows(schema)).map(({ path, value, meaning }) => [`\`${path}\``, value, meaning]),
+    fieldRows(schema).map(({ path, value, meaning }) => [
+      `\`${path}\``,
+      value,
+      meaning,
+    ]),
   );
 }
 

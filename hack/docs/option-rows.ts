@@ -38,7 +38,9 @@ export function withoutRepeatedSection(rows: readonly OptionRow[]): readonly Opt
   const meaning = 'The default health check, with the keys of `healthchecks.<name>`.';
   return rows.flatMap((row, index) => {
     if (!row.key.startsWith('healthcheck.')) return row;
-    return rows[index - 1]?.key.startsWith('healthcheck.') ? [] : { ...row, key: 'healthcheck', default: '', meaning };
+    return rows[index - 1]?.key.startsWith('healthcheck.')
+      ? []
+      : { ...row, key: 'healthcheck', default: '', meaning };
   });
 }
 

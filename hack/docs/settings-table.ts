@@ -18,7 +18,10 @@ export const SETTINGS_HEAD: readonly string[] = ['Settings', ...Object.keys(COLU
 /** Settings that apply to the same traffic share a row. A nested field is listed only if it has an exception of its own. */
 export function settingsRows(): readonly (readonly string[])[] {
   const rows = SETTINGS.filter(({ name, field, except }) => name === field || except.length > 0).map(
-    (setting) => ({ title: titleOf(setting), cells: Object.values(COLUMNS).map((kinds) => cellOf(setting, kinds)) }),
+    (setting) => ({
+      title: titleOf(setting),
+      cells: Object.values(COLUMNS).map((kinds) => cellOf(setting, kinds)),
+    }),
   );
   return [...Map.groupBy(rows, ({ cells }) => cells.join()).values()].map((alike) => [
     alike.map(({ title }) => title).join(', '),

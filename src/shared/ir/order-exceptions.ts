@@ -123,8 +123,7 @@ function addFilter(ordered: RuleStep[], filter: RuleControl, readers: readonly R
   );
   ordered.splice(earlier.length, 0, filter);
   const [unchecked, checked] = splitAt(earlier, follows);
-  if (checked.length > 0)
-    ordered.splice(unchecked.length, 0, { ...filter, precheck: 'verdict' });
+  if (checked.length > 0) ordered.splice(unchecked.length, 0, { ...filter, precheck: 'verdict' });
   // An owner must not get at a value by denying the request with a built-in check.
   const check = unchecked.findIndex((step) => isLower(step, 'access'));
   if (check >= 0 && readers.some((reader) => isLessTrusted(reader, filter.owner)))

@@ -26,7 +26,11 @@ function comparison(scenario: string): string {
 /** The gateway's CPU time as a multiple of nginx's: one value, or one for each end of a range. */
 function ratios(scenario: string): readonly number[] {
   const cells = quote(PERFORMANCE, new RegExp(`\`${scenario}\` \\| (.*) \\|`)).split(' | ');
-  const [own = [], nginx = []] = cells.map((cell) => quote(cell, /^[\d. to]+/).split('to').map(Number));
+  const [own = [], nginx = []] = cells.map((cell) =>
+    quote(cell, /^[\d. to]+/)
+      .split('to')
+      .map(Number),
+  );
   return own.map((time, index) => time / (nginx[index] ?? NaN));
 }
 

@@ -14,10 +14,25 @@ import type { Description } from '../stored-response.js';
 import type { CacheKey } from '../stores/cache-key.js';
 import type { CacheStore, StoredObject } from '../stores/cache-store.js';
 import type { Consent, Requester } from './requester.js';
-import { consentRefusal, isPreconditionError, isShared, lifetimeUnder, statusTtlOf, type StoringRules } from './storability.js';
+import {
+  consentRefusal,
+  isPreconditionError,
+  isShared,
+  lifetimeUnder,
+  statusTtlOf,
+  type StoringRules,
+} from './storability.js';
 import type { StoringScope } from './storing-scope.js';
 import { isOfSibling } from './response-versions.js';
-import { allowsReuse, graceMs, isNeverFresh, longestUseMs, type StalePolicy, standsInForError, usabilityOf } from './usability.js';
+import {
+  allowsReuse,
+  graceMs,
+  isNeverFresh,
+  longestUseMs,
+  type StalePolicy,
+  standsInForError,
+  usabilityOf,
+} from './usability.js';
 import type { Grounds, Permit, ResponseTerms } from './verdicts.js';
 
 export type ServePermit = Permit<StoredObject>;

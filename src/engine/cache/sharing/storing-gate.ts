@@ -9,7 +9,12 @@ import type { CacheKeys } from '../keys/cache-keys.js';
 import { isHtml, VARIANT_INDEX_STATUS } from '../keys/variants.js';
 import { cacheControlOf, forbidsSurrogates } from '../semantics/cache-control.js';
 import type { Directives } from '../semantics/directives.js';
-import { type ArrivedResponse, givenLifetime, priorAge, takesDefaultLifetime } from '../semantics/lifetime.js';
+import {
+  type ArrivedResponse,
+  givenLifetime,
+  priorAge,
+  takesDefaultLifetime,
+} from '../semantics/lifetime.js';
 import { NO_TERMS } from '../semantics/request-terms.js';
 import { fieldOf } from '../stored-response.js';
 import type { CacheKey } from '../stores/cache-key.js';
@@ -198,4 +203,3 @@ function hasLifetime(fields: Fields): boolean {
 export function declaredLifetimeMs(fields: Fields): number {
   return givenLifetime({ fields, receivedAtMs: Date.now() }, cacheControlOf(fields)) ?? 0;
 }
-

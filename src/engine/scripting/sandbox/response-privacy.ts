@@ -1,7 +1,13 @@
 /** Keeps a filter from making a private response shared, in this cache and in those behind it. */
 import { cacheControlOf } from '../../cache/semantics/cache-control.js';
 import { type Directives, parseDirectives } from '../../cache/semantics/directives.js';
-import { isPrivate, isShared, marksCount, type Recipient, restrictionOf } from '../../cache/sharing/storing-gate.js';
+import {
+  isPrivate,
+  isShared,
+  marksCount,
+  type Recipient,
+  restrictionOf,
+} from '../../cache/sharing/storing-gate.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 
 /** The headers from which a shared cache learns whether it may store a response. */

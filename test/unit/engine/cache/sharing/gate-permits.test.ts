@@ -143,7 +143,9 @@ describe('the permission to store', () => {
   });
 
   it('can be predicted without a request, as for an anonymous client', () => {
-    expect(storingGate.predictTerms({ status: 200, fields: headersOf(FRESH), receivedAtMs: 0 }, RULES)).to.include({
+    expect(
+      storingGate.predictTerms({ status: 200, fields: headersOf(FRESH), receivedAtMs: 0 }, RULES),
+    ).to.include({
       lifetimeMs: 60_000,
     });
   });
@@ -376,7 +378,8 @@ describe('after a rollout', () => {
 
   it('a reload replaces every immutable asset but those of the old version', () => {
     const reload = requestOf({ plan, terms: { ...NO_TERMS, noCache: true } });
-    const isKept = (version?: string) => servingGate.permitHit(reload, sentBy(version, IMMUTABLE), 1) !== undefined;
+    const isKept = (version?: string) =>
+      servingGate.permitHit(reload, sentBy(version, IMMUTABLE), 1) !== undefined;
     expect(['old', 'new', undefined].map(isKept)).to.deep.equal([true, false, false]);
   });
 
