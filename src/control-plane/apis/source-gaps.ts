@@ -2,7 +2,6 @@
  * How much a snapshot knows, and what follows from that. A source is current unless a gap names it. An object that is
  * absent from a source with a gap is unknown: it is neither missing nor deleted.
  */
-import { groupBy } from '../../shared/util/collections/collections.js';
 import type { Kind } from './kinds.js';
 import type { KubernetesObject } from './meta.js';
 
@@ -135,7 +134,7 @@ export function describeGaps(gaps: readonly SourceGap[]): readonly string[] {
   const sorted = gaps.toSorted(
     (a, b) => Number(b.blocksChanges) - Number(a.blocksChanges) || labelOf(a).localeCompare(labelOf(b)),
   );
-  const groups = groupBy(
+  const groups = Map.groupBy(
     sorted,
     ({ namespace, state }) => `${namespace === undefined ? '' : ` in namespace ${namespace}`}: ${state}`,
   );

@@ -1,5 +1,4 @@
 import { compareAge, createdAtOf } from '../graph/conflicts/precedence.js';
-import { groupBy } from '../../shared/util/collections/collections.js';
 import { closedWhereUnguarded } from './annotations/ingress-features.js';
 import type { CertificateGuard, ServedIngress } from './served-ingress.js';
 
@@ -11,7 +10,7 @@ export function withClientCertificates<T extends ServedIngress>(members: readonl
   const requesters = members.filter(({ features }) => features.clientCertificate);
   if (requesters.length === 0) return members;
   const ordered = [...requesters].sort((a, b) => compareAge(agedOf(a), agedOf(b)));
-  const requiringByHost = groupBy(
+  const requiringByHost = Map.groupBy(
     ordered.flatMap((member) => hostKeysOf(member).map((key) => ({ key, member }))),
     ({ key }) => key,
   );

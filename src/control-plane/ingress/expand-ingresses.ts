@@ -13,7 +13,6 @@ import { keyOf } from '../apis/meta.js';
 import { GenerationCache, sameItems, StableValues } from '../graph/memory/memo.js';
 import type { PlannedEvent } from '../planning/events.js';
 import type { SnippetSupport } from '../snippets/vocabulary.js';
-import { groupBy } from '../../shared/util/collections/collections.js';
 import { type List, joinLists } from '../../shared/util/collections/list.js';
 import type { KnownNames } from './annotations/dialect.js';
 import {
@@ -208,7 +207,7 @@ export class IngressExpander {
     const namespaces: ExpandedNamespace[] = [];
     const others: (ImpliedObject | undefined)[] = [...shared];
     const nginx = configMaps.get(this.#settings.nginxConfigMap ?? '')?.data ?? {};
-    for (const ofClass of groupBy(claimed, ({ className }) => className).values()) {
+    for (const ofClass of Map.groupBy(claimed, ({ className }) => className).values()) {
       const [first] = ofClass;
       if (!first) continue;
       const authorities = authoritiesOf(ofClass);
@@ -245,7 +244,7 @@ export class IngressExpander {
     tracked: Omit<Tracked, 'configMaps'>,
   ): readonly ExpandedNamespace[] {
     const environment = { hosts: hostUses(ofClass), ...tracked };
-    return [...groupBy(ofClass, ({ ingress }) => ingress.metadata.namespace)].map(([namespace, members]) => {
+    return [...Map.groupBy(ofClass, ({ ingress }) => ingress.metadata.namespace)].map(([namespace, members]) => {
       const key = `${namespace}/${className}`;
       const expander =
         this.#namespaces.find(key) ?? new NamespaceExpander(this.#settings, this.#options.certificateNames);

@@ -2,7 +2,6 @@ import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import { keyOf } from '../apis/meta.js';
 import type { ObjectsByKind } from '../apis/objects.js';
 import { listDifference } from '../../shared/util/collections/differences.js';
-import { groupBy } from '../../shared/util/collections/collections.js';
 import { JoinedMaps } from '../../shared/util/collections/joined-maps.js';
 import { updateMap } from '../../shared/util/collections/versioned-map.js';
 import type { List } from '../../shared/util/collections/list.js';
@@ -37,7 +36,7 @@ export class ImpliedObjects {
     const { removed, added } = listDifference(this.#objects, objects);
     this.#objects = objects;
     const present = new Set(added);
-    for (const [kind, changed] of groupBy([...removed, ...added], (object) => object.kind)) {
+    for (const [kind, changed] of Map.groupBy([...removed, ...added], (object) => object.kind)) {
       const ofKind = this.#kinds.get(kind) ?? {
         objects: new Map<string, ImpliedObject>(),
         joined: new JoinedMaps(),

@@ -17,7 +17,7 @@ import type { Ingress } from '../apis/ingress/index.js';
 import { objectRefOf } from '../apis/object-ref.js';
 import { type PlannedEvent, warning } from '../planning/events.js';
 import { inOrder } from '../planning/event-set.js';
-import { collect, groupBy } from '../../shared/util/collections/collections.js';
+import { collect } from '../../shared/util/collections/collections.js';
 import type { AnnotationProblem } from './annotations/annotation-reader.js';
 import { NO_DEFAULT } from './default-certificate.js';
 import { EVERY_HOST, certificatesOf, hasCertificate } from './implied-listeners.js';
@@ -139,7 +139,7 @@ function certifiedIngresses(served: readonly ServedIngress[]): ReadonlyMap<strin
     return [...new Set(hosts)].map((host) => ({ key: `${metadata.namespace} ${host}`, ingress }));
   });
   return new Map(
-    [...groupBy(locations, ({ key }) => key)].map(([key, some]) => [key, some.map(({ ingress }) => ingress)]),
+    [...Map.groupBy(locations, ({ key }) => key)].map(([key, some]) => [key, some.map(({ ingress }) => ingress)]),
   );
 }
 

@@ -1,4 +1,3 @@
-import { groupBy } from '../../shared/util/collections/collections.js';
 import { CHALLENGE_PREFIX, type WildcardKind } from '../apis/ingress/implied-names.js';
 import type { Canary } from './canary.js';
 import type { Ingress, IngressPath } from '../apis/ingress/index.js';
@@ -41,7 +40,7 @@ export function hostsOf({ spec }: Ingress): readonly IngressHost[] {
 export function wildcardKindsOf(
   hosts: readonly Pick<IngressHost, 'host' | 'pattern'>[],
 ): Readonly<Record<string, WildcardKind>> {
-  const wildcards = groupBy(
+  const wildcards = Map.groupBy(
     hosts.filter(({ host }) => host.startsWith('*.')),
     ({ host }) => host,
   );

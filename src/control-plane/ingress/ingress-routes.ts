@@ -1,4 +1,3 @@
-import { groupBy } from '../../shared/util/collections/collections.js';
 import type { HttpRoute } from '../apis/gateway/index.js';
 import { keyOf } from '../apis/meta.js';
 import type { Memo } from '../graph/memory/memo.js';
@@ -38,7 +37,7 @@ export function hostUses(served: readonly ServedIngress[]): ReadonlyMap<string, 
       (host) => (host.startsWith('*.') ? [{ host, namespace: metadata.namespace }] : []),
     ),
   );
-  for (const [host, users] of groupBy(wildcards, (one) => one.host))
+  for (const [host, users] of Map.groupBy(wildcards, (one) => one.host))
     if (users.some(({ namespace }) => namespace !== users[0]?.namespace))
       uses.set(sharedWildcardKey(host), ROOTED);
   return uses;

@@ -1,4 +1,3 @@
-import { groupBy } from '../../shared/util/collections/collections.js';
 import { isSolverHost } from './ingress-hosts.js';
 import type { ServedIngress } from './served-ingress.js';
 
@@ -12,7 +11,7 @@ export function withOtherNames<T extends ServedIngress>(members: readonly T[]): 
   const ruled = new Set(
     members.flatMap(({ hosts }) => hosts.filter((one) => !isSolverHost(one)).map(({ host }) => host)),
   );
-  const aliases = groupBy(
+  const aliases = Map.groupBy(
     pairs.filter(({ alias }) => alias.pattern !== undefined || !ruled.has(alias.host)),
     ({ host }) => host,
   );

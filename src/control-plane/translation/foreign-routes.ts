@@ -1,5 +1,4 @@
 /** Which routes and Ingresses belong to other controllers, and what the gateway still reads of them. */
-import { groupBy } from '../../shared/util/collections/collections.js';
 import { perObject } from '../../shared/util/lazy.js';
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import { isDefaultGateway, usesDefaultGateways } from '../apis/gateway/default-gateways.js';
@@ -130,7 +129,7 @@ const POLICY_KINDS = KINDS.map(({ kind }) => kind).filter((kind): kind is Kind &
 );
 
 const keysByNamespace = perObject((objects: ReadonlyMap<string, KubernetesObject>) =>
-  groupBy(objects.keys(), (key) => objects.get(key)?.metadata.namespace),
+  Map.groupBy(objects.keys(), (key) => objects.get(key)?.metadata.namespace),
 );
 
 /** The status of a policy reports on its targets, whichever controller serves them. */

@@ -2,7 +2,6 @@ import { parseAllDocuments } from 'yaml';
 
 import type { Ingress, IngressBackend } from '../../../src/control-plane/apis/ingress/index.js';
 import type { KubernetesObject } from '../../../src/control-plane/apis/meta.js';
-import { groupBy } from '../../../src/shared/util/collections/collections.js';
 import { selfSigned, TestAuthority } from '../certificates.js';
 import { type Response, FixtureService } from './fixture-service.js';
 import * as k8s from '../manifests.js';
@@ -22,7 +21,7 @@ export function environmentOf(manifests: string): {
 } {
   const objects = parseAllDocuments(manifests).map((document) => document.toJS() as KubernetesObject);
   const ingresses = objects.filter((object): object is Ingress => object.kind === 'Ingress');
-  const services = groupBy(ingresses.flatMap(servicesOf), ({ key }) => key);
+  const services = Map.groupBy(ingresses.flatMap(servicesOf), ({ key }) => key);
   return {
     services: [...services].map(([key, named]) => {
       const [namespace = '', name = ''] = key.split('/');

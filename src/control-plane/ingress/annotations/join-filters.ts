@@ -1,9 +1,8 @@
 import type { HttpRouteFilter } from '../../apis/gateway/http-filter.js';
-import { groupBy } from '../../../shared/util/collections/collections.js';
 
 /** A rule can have only one filter of each type except mirrors, so filters of the same type are merged. */
 export function joinFilters(filters: readonly HttpRouteFilter[]): readonly HttpRouteFilter[] {
-  return [...groupBy(filters, ({ type }) => type).values()].flatMap((alike) => {
+  return [...Map.groupBy(filters, ({ type }) => type).values()].flatMap((alike) => {
     const [first, ...others] = alike;
     return first?.type === 'RequestMirror' || !first ? alike : [others.reduce(joined, first)];
   });

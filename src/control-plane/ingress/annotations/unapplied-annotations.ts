@@ -12,7 +12,6 @@ import { ingressOfRoute } from '../../apis/ingress/implied-names.js';
 import { type Ingress, serviceNamesOf } from '../../apis/ingress/ingress.js';
 import { keyOf, type KubernetesObject } from '../../apis/meta.js';
 import { IGNORE_POLICIES, ignoredPoliciesOf } from '../../graph/policies/foreign/foreign-targets.js';
-import { groupBy } from '../../../shared/util/collections/collections.js';
 import type { IngressClaim } from '../claim-ingress.js';
 import { isAssumed } from '../migrate/classes-in-files.js';
 import type { ServedIngress } from '../served-ingress.js';
@@ -140,7 +139,7 @@ export function annotationPolicies(
 ): readonly ForeignPolicy[] {
   const guarded = ingresses.filter(({ features }) => features.foreignGuards);
   if (guarded.length === 0) return [];
-  const routes = groupBy(
+  const routes = Map.groupBy(
     [...implied].filter(({ kind }) => kind === 'HTTPRoute' || kind === 'TLSRoute'),
     ({ metadata: { namespace = '', name } }) => `${namespace}/${ingressOfRoute(name)?.name ?? ''}`,
   );

@@ -2,7 +2,7 @@
  * Converts Ingresses to Gateway API objects that can be applied: the implied objects that serve them anyway, under
  * valid names.
  */
-import { chunksOf, groupBy } from '../../../shared/util/collections/collections.js';
+import { chunksOf } from '../../../shared/util/collections/collections.js';
 import { isRecord } from '../../../shared/util/is-record.js';
 import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
 import type { HttpPathMatch, HttpRoute } from '../../apis/gateway/http-route.js';
@@ -224,7 +224,7 @@ function withoutClosedBy(spec: object): object {
 }
 
 function hostsOnFallback(ingresses: readonly ClaimedIngress[]): readonly string[] {
-  const byNamespace = groupBy(
+  const byNamespace = Map.groupBy(
     ingresses.filter(({ supportsNginx }) => supportsNginx),
     ({ ingress }) => ingress.metadata.namespace,
   );

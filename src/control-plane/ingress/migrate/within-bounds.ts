@@ -1,6 +1,6 @@
 import type { HttpRoute, ListenerSet } from '../../apis/gateway/index.js';
 import { intersectHostnames } from '../../graph/references/hostname.js';
-import { chunksOf, groupBy } from '../../../shared/util/collections/collections.js';
+import { chunksOf } from '../../../shared/util/collections/collections.js';
 import { plainListener } from './plain-names.js';
 
 /** The limits of the API for one object. */
@@ -10,7 +10,7 @@ const MAX_LISTENERS = 64;
 
 /** Merges the routes of one Ingress that differ only in their hosts, and splits those that exceed a limit. */
 export function joinHosts(routes: readonly HttpRoute[]): readonly HttpRoute[] {
-  return [...groupBy(routes, sameness).values()].flatMap((alike) => {
+  return [...Map.groupBy(routes, sameness).values()].flatMap((alike) => {
     const [first] = alike;
     if (!first) return [];
     const hostnames = alike.flatMap(({ spec }) => spec.hostnames ?? []);

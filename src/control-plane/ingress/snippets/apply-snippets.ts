@@ -1,5 +1,4 @@
 import { parseIpRange } from '../../../shared/formats/network/ip-range.js';
-import { groupBy } from '../../../shared/util/collections/collections.js';
 import type { SnippetProblem } from '../../snippets/block-compiler.js';
 import {
   type CompiledSnippets,
@@ -176,7 +175,7 @@ interface ProblemIndex {
 
 const problemIndexOf = perObject((source: ServerSource) =>
   perObject(({ problems }: CompiledServer): ProblemIndex => {
-    const groups = groupBy(
+    const groups = Map.groupBy(
       problems,
       ({ directive }) => factsOf(source).outermost.get(directive) ?? directive,
     );

@@ -9,7 +9,6 @@ import type { ServerSnippet } from '../../snippets/compile-snippets.js';
 import { type Directive, printDirectives, toDirective } from '../../snippets/parse-directives.js';
 import { ServerSource } from '../../snippets/server-source.js';
 import type { SnippetSupport } from '../../snippets/vocabulary.js';
-import { groupBy } from '../../../shared/util/collections/collections.js';
 import type { IngressHost } from '../ingress-hosts.js';
 import { wantsRegex } from '../path-match.js';
 import type { ServedIngress } from '../served-ingress.js';
@@ -98,7 +97,7 @@ function sharedHosts(members: readonly ServedIngress[], sourceOf: SourceOf): Rea
     return new Map();
   const locations = members.flatMap((member) => member.hosts.map((host) => ({ member, host })));
   return new Map(
-    [...groupBy(locations, ({ member, host }) => hostKey(member, host))].flatMap(([key, all]) => {
+    [...Map.groupBy(locations, ({ member, host }) => hostKey(member, host))].flatMap(([key, all]) => {
       const ordered = all.toSorted((a, b) => compareAge(agedOf(a.member), agedOf(b.member)));
       const owner = ordered[0]?.member.ingress.metadata.namespace;
       const host = shareHost(
@@ -203,7 +202,7 @@ function serversOf(
   if (first && hosts.every((one) => contentOf(one) === contentOf(first)))
     return [{ ...first, hostnames: [] }];
   return [
-    ...groupBy(
+    ...Map.groupBy(
       hosts.toSorted((a, b) => rank(a) - rank(b)),
       (one) => `${rank(one)} ${contentOf(one)}`,
     ).values(),

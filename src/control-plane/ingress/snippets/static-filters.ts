@@ -1,7 +1,6 @@
 import type { HttpRouteFilter } from '../../apis/gateway/http-filter.js';
 import type { HeaderEdit } from '../../../shared/ir/snippet.js';
 import type { Block } from '../../../shared/ir/snippet.js';
-import { groupBy } from '../../../shared/util/collections/collections.js';
 
 type Modifier = NonNullable<HttpRouteFilter['responseHeaderModifier']>;
 
@@ -57,7 +56,7 @@ function isLiteral({ name, value, statuses, types }: HeaderEdit): boolean {
 /** A filter removes after it adds, so "hide, then add" has to become `set`. */
 function toModifier(changes: readonly Change[]): Modifier | undefined {
   if (changes.length === 0) return undefined;
-  const headers = [...groupBy(changes, ({ edit }) => edit.name)].map(([name, own]) => {
+  const headers = [...Map.groupBy(changes, ({ edit }) => edit.name)].map(([name, own]) => {
     const from = own.findLastIndex(({ replaces }) => replaces);
     const values = own
       .slice(Math.max(from, 0))

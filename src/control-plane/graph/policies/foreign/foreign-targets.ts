@@ -1,6 +1,6 @@
 /** Finds the objects that the policies of other implementations target, by name or by selector. */
 
-import { groupBy, sortedBy } from '../../../../shared/util/collections/collections.js';
+import { sortedBy } from '../../../../shared/util/collections/collections.js';
 import type { ClusterSnapshot } from '../../../apis/cluster-snapshot.js';
 import {
   type ForeignPolicy,
@@ -51,7 +51,7 @@ export function foreignAttachments(
   ): readonly KubernetesObject[] => {
     const index =
       indexes.get(kind) ??
-      groupBy<string, KubernetesObject>(cluster[kind].values(), ({ metadata }) => metadata.namespace ?? '');
+      Map.groupBy<string, KubernetesObject>(cluster[kind].values(), ({ metadata }) => metadata.namespace ?? '');
     indexes.set(kind, index);
     return index.get(namespace) ?? [];
   };
@@ -75,7 +75,7 @@ export function foreignAttachments(
       })),
     ];
   });
-  return groupBy(found, ({ key }) => key);
+  return Map.groupBy(found, ({ key }) => key);
 }
 
 function isSelected(

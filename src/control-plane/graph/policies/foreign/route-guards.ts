@@ -3,7 +3,7 @@
  * GKE's access policies of its Services.
  */
 
-import { groupBy, sortedBy } from '../../../../shared/util/collections/collections.js';
+import { sortedBy } from '../../../../shared/util/collections/collections.js';
 import { changedKeys } from '../../../../shared/util/collections/differences.js';
 import { unobserved } from '../../../../shared/util/collections/versioned-map.js';
 import { backendConfigOf } from '../../../apis/backend-config.js';
@@ -52,7 +52,7 @@ export class RouteGuards {
     this.#plugins = new Map(
       foreignPolicies.filter(isOfKong).map((one) => [`${one.metadata.namespace}/${one.metadata.name}`, one]),
     );
-    this.#byService = groupBy(
+    this.#byService = Map.groupBy(
       sortedBy(ofBackends, describeForeignPolicy).flatMap((policy) =>
         policy.targetRefs.filter(({ kind }) => kind === 'Service').map(({ name }) => ({ policy, name })),
       ),
