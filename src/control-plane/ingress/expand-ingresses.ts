@@ -28,6 +28,7 @@ import { withClientCertificates } from './client-certificates.js';
 import { copiedSecrets } from './copied-secrets.js';
 import { grantForDefault } from './default-certificate.js';
 import { withErrorServices } from './error-services.js';
+import { hostUses } from './host-uses.js';
 import { IdleCanaries } from './idle-canaries.js';
 import { ignoredSettingEvents } from './ignored-settings.js';
 import { impliedBackendTls } from './implied-backend-tls.js';
@@ -36,7 +37,6 @@ import { impliedClass, impliedGateway } from './implied-listeners.js';
 import { type ImpliedObject, ImpliedObjects } from './implied-objects.js';
 import { impliedPassthrough } from './implied-passthrough.js';
 import { impliedBodyLimit, impliedHeaders } from './implied-policies.js';
-import { hostUses } from './ingress-routes.js';
 import { withMissingCertificates } from './missing-certificates.js';
 import { type CertificateNames, NamespaceExpander, type ExpandedNamespace } from './namespace-expander.js';
 import { withOtherNames } from './other-names.js';
@@ -243,7 +243,7 @@ export class IngressExpander {
     className: string,
     tracked: Omit<Tracked, 'configMaps'>,
   ): readonly ExpandedNamespace[] {
-    const environment = { hosts: hostUses(ofClass), ...tracked };
+    const environment = { ...hostUses(ofClass), ...tracked };
     return [...Map.groupBy(ofClass, ({ ingress }) => ingress.metadata.namespace)].map(([namespace, members]) => {
       const key = `${namespace}/${className}`;
       const expander =

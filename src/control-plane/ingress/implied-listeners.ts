@@ -5,7 +5,7 @@ import type { Ingress } from '../apis/ingress/index.js';
 import type { TlsOptions } from '../graph/references/tls-options.js';
 import type { IngressClaim } from './claim-ingress.js';
 import { GATEWAY_NAMESPACE, impliedName } from '../apis/ingress/implied-names.js';
-import { type IngressHost, isSolverHost } from './ingress-hosts.js';
+import { isSolverHost } from './ingress-hosts.js';
 import { type ServedIngress, servesUnknownHosts } from './served-ingress.js';
 import type { IngressSettings } from './settings.js';
 
@@ -72,25 +72,6 @@ export function certificatesOf(
   return new Map([...secrets].map(([host, names]) => [host, [...names]]));
 }
 
-/**
- * Several namespaces can have a certificate for one wildcard, but only one can have its listener. So each host gets a
- * listener of its own, and the wildcard keeps one only where a rule needs it.
- */
-export function withoutSharedWildcards(
-  certificates: CertificatesByHost,
-  hosts: readonly IngressHost[],
-  isShared: (wildcard: string) => boolean,
-): CertificatesByHost {
-  const result = new Map(certificates);
-  for (const [wildcard, secrets] of certificates) {
-    if (!wildcard.startsWith('*.') || !isShared(wildcard)) continue;
-    for (const { host } of hosts)
-      if (!result.has(host) && host !== '' && covers(wildcard, host)) result.set(host, secrets);
-    if (!hosts.some(({ host }) => host === wildcard || host === '')) result.delete(wildcard);
-  }
-  return result;
-}
-
 type Pair = readonly [host: string, secret: string];
 
 /** An alias has the certificates of its main host, unless it has its own. */
@@ -131,27 +112,6 @@ export function parentOf(host: string): string {
 
 export function hasCertificate(host: string, certificates: CertificatesByHost): boolean {
   return certificates.has(host) || certificates.has(parentOf(host)) || certificates.has('');
-}
-
-/** The hosts that are redirected: those that `spec.tls` lists and, as in ingress-nginx, those in the rules beside it. */
-export function hostsWithTls(ingresses: readonly ServedIngress[]): ReadonlySet<string> {
-  return new Set(
-    ingresses
-      .flatMap(
-        ({
-          ingress: {
-            spec: { tls = [] },
-          },
-          hosts,
-        }) => [
-          ...tls.flatMap((entry) => entry.hosts ?? []),
-          ...(tls.length > 0 ? hosts : []).flatMap(({ host, standsFor }) =>
-            standsFor === undefined ? host : [],
-          ),
-        ],
-      )
-      .filter((host) => host !== ''),
-  );
 }
 
 /** The hosts that have no certificate. `''` stands for an Ingress that serves every host. */

@@ -33,7 +33,7 @@ export interface RouteParts {
   /** Whether the host has a certificate. */
   readonly isSecure: boolean;
   /** Whether the host is served over TLS although `spec.tls` omits it. Clients are not redirected there. */
-  readonly hasDefault: boolean;
+  readonly hasImplicitTls: boolean;
   /** Only `force-ssl-redirect` redirects the host, even if it has a certificate. */
   readonly staysPlain: boolean;
   /** A trusted proxy may send requests that came by https as plain HTTP. */
@@ -117,10 +117,10 @@ function routesWithoutCertificate(
     set,
   }: { readonly rules: readonly HttpRouteRule[]; readonly plain: ParentRef; readonly set: ParentRef },
 ): readonly HttpRoute[] {
-  const { features, hasDefault, host } = parts;
+  const { features, hasImplicitTls, host } = parts;
   const { httpsRedirect, strictTransport } = features;
   const served = httpsRedirect ? plainRules(parts, rules, httpsRedirect) : rules;
-  if (!hasDefault) return [toRoute(parts, { parentRefs: [plain], rules: served })];
+  if (!hasImplicitTls) return [toRoute(parts, { parentRefs: [plain], rules: served })];
   const overTls = rules.map((rule) => withStrictTransport(rule, strictTransport));
   if (httpsRedirect?.always === true) overTls.push(...secureRedirects(rules, parts));
   return [

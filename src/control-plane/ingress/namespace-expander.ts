@@ -5,30 +5,20 @@ import { compareAge, createdAtOf } from '../graph/conflicts/precedence.js';
 import { type Lookup, type Recorded, renew, viewOf, type Views } from '../graph/memory/lookup.js';
 import { Memo } from '../graph/memory/memo.js';
 import type { ClaimedIngress } from './claimed-ingresses.js';
+import { type HostRules, type NamespaceIngresses, ordinaryHostRules } from './host-rules.js';
+import type { HostUses } from './host-uses.js';
 import { certificatePolicies } from './implied-client-certificates.js';
-import {
-  type CertificatesByHost,
-  certificatesOf,
-  hostsWithout,
-  hostsWithTls,
-  impliedListenerSet,
-  ownHandshakesOf,
-  tlsOptionsOf,
-  unlistedCertificates,
-  withoutSharedWildcards,
-} from './implied-listeners.js';
+import { impliedListenerSet, ownHandshakesOf, tlsOptionsOf } from './implied-listeners.js';
 import type { ImpliedObject } from './implied-objects.js';
 import { impliedCachePolicy, impliedMirror, impliedTrafficPolicy } from './implied-policies.js';
-import { wildcardKindsOf } from './ingress-hosts.js';
-import { type HostUse, routesOf, sharedWildcardKey } from './ingress-routes.js';
+import { type NamespaceContext, routesOf } from './ingress-routes.js';
+import { nginxHostRules, strictNginxHostRules } from './nginx-host-rules.js';
 import type { IngressSettings } from './settings.js';
-import { oldestByHost } from './unmatched-paths.js';
 
 /** The inputs besides the Ingresses themselves. */
-interface Environment {
+interface Environment extends HostUses {
   readonly services: Service;
   readonly secrets: Secret;
-  readonly hosts: HostUse;
 }
 
 /** Returns the DNS names in the certificate of a Secret, which may be missing. */
@@ -62,36 +52,27 @@ export class NamespaceExpander {
     const ordered = [...members].sort((a, b) => compareAge(agedOf(a), agedOf(b)));
     const [oldest] = ordered;
     if (!oldest) return { policies: [], routes: [] };
-    const { httpsPort, nginxStrict, isBehindProxy = false } = this.#settings;
-    const isStrict = nginxStrict === true && oldest.supportsNginx;
-    const hosts = oldest.supportsNginx ? ordered.flatMap((member) => member.hosts) : undefined;
-    const { certificates, unsecured } = this.#certificatesOf(ordered, { oldest, isStrict }, lookup);
-    const around = {
-      oldestOf: oldestByHost(isStrict ? ordered : []),
-      tlsHosts: hostsWithTls(isStrict ? ordered : []),
-      isBehindProxy,
-      isStrict,
-      certificates,
-      unsecured,
-      uses: viewOf(lookup, 'hosts'),
-      services: viewOf(lookup, 'services'),
+    const { httpsPort, isBehindProxy = false } = this.#settings;
+    const rules = this.#rulesOf(ordered, oldest, lookup);
+    const uses = {
+      hosts: viewOf(lookup, 'hosts'),
+      strictPaths: viewOf(lookup, 'strictPaths'),
+      sharedWildcards: viewOf(lookup, 'sharedWildcards'),
     };
-    const routes = members.flatMap((member) => routesOf(member, around, this.#routes));
+    const context: NamespaceContext = { rules, uses, services: viewOf(lookup, 'services'), isBehindProxy };
+    const routes = members.flatMap((member) => routesOf(member, context, this.#routes));
     const policies = members.flatMap((member) => this.#policiesOf(member));
     this.#routes.endGeneration();
     this.#policies.endGeneration();
-    if (certificates.size + unsecured.size === 0) return { policies, routes };
+    const { certificates, implicitTlsHosts, wildcardKinds } = rules;
+    if (certificates.size + implicitTlsHosts.size === 0) return { policies, routes };
     const parts = {
       namespace: oldest.ingress.metadata.namespace,
       className: oldest.className,
-      certificates: new Map([...certificates, ...unsecured]),
+      certificates: new Map([...certificates, ...implicitTlsHosts]),
       options: tlsOptionsOf(ordered),
       httpsPort,
     };
-    // A wildcard that only a certificate names is a listener too.
-    const wildcardKinds = hosts
-      ? { ...wildcardKindsOf([...certificates.keys()].map((host) => ({ host }))), ...wildcardKindsOf(hosts) }
-      : {};
     const implied = impliedListenerSet(parts, oldest.ingress);
     const listenerSet = {
       ...implied,
@@ -101,37 +82,23 @@ export class NamespaceExpander {
     return { policies, routes, listenerSet };
   }
 
-  /** The hosts of `unsecured` are served over TLS too, but their clients are not redirected there. */
-  #certificatesOf(
-    ordered: readonly ClaimedIngress[],
-    { oldest, isStrict }: { readonly oldest: ClaimedIngress; readonly isStrict: boolean },
+  #rulesOf(
+    members: readonly ClaimedIngress[],
+    { ingress, defaultCertificate, supportsNginx }: ClaimedIngress,
     lookup: Lookup<Environment>,
-  ): Readonly<Record<'certificates' | 'unsecured', CertificatesByHost>> {
-    const { defaultCertificate, supportsNginx, ingress } = oldest;
-    const terminating = ordered.filter(({ features }) => !features.passesTls);
-    const given = new Map(certificatesOf(terminating, defaultCertificate));
-    const standIn = defaultCertificate === undefined ? given.get('') : [defaultCertificate];
-    // ingress-nginx ignores the certificate of an Ingress without a host.
-    if (isStrict) given.delete('');
-    const listed = supportsNginx
-      ? withoutSharedWildcards(
-          given,
-          ordered.flatMap(({ hosts }) => hosts),
-          (wildcard) => lookup.find('hosts', sharedWildcardKey(wildcard)) !== undefined,
-        )
-      : given;
-    const unlisted = unlistedCertificates(listed, terminating, (name) => {
-      const key = `${ingress.metadata.namespace}/${name}`;
-      return this.#certificateNames?.(key, lookup.find('secrets', key)) ?? [];
-    });
-    const certificates = new Map([...listed, ...(isStrict ? unlisted : [])]);
-    const unsecured = new Map(isStrict ? [] : unlisted);
-    const redirected = hostsWithTls(isStrict ? terminating : []);
-    // ingress-nginx serves every host over TLS as well.
-    if (standIn && supportsNginx)
-      for (const host of hostsWithout(certificates, ordered))
-        if (!unsecured.has(host)) (redirected.has(host) ? certificates : unsecured).set(host, standIn);
-    return { certificates, unsecured };
+  ): HostRules {
+    const namespace: NamespaceIngresses = {
+      members,
+      terminating: members.filter(({ features }) => !features.passesTls),
+      defaultCertificate,
+      namesOf: (secret) => {
+        const key = `${ingress.metadata.namespace}/${secret}`;
+        return this.#certificateNames?.(key, lookup.find('secrets', key)) ?? [];
+      },
+      isSharedWildcard: (wildcard) => lookup.find('sharedWildcards', wildcard) === true,
+    };
+    if (!supportsNginx) return ordinaryHostRules(namespace);
+    return this.#settings.nginxStrict === true ? strictNginxHostRules(namespace) : nginxHostRules(namespace);
   }
 
   #policiesOf(one: ClaimedIngress): readonly ImpliedObject[] {

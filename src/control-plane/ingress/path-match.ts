@@ -35,27 +35,38 @@ export function toPathMatch(
     : toLiteral({ path: sent, pathType }, features);
 }
 
-/** `/` stays a prefix, so that it ranks last, unless it is rewritten: rewriting needs a regular expression. */
+/** In ingress-nginx, `use-regex` or `rewrite-target` on one Ingress turns the paths of its whole host into patterns. */
 function becomesRegex(
   path: string,
   { paths, nginxMode }: IngressFeatures,
   { isRegexHost }: PathContext,
 ): boolean {
   if (!isRegexHost) return false;
-  return isRewritten(path, paths) || (path !== '/' && (nginxMode === 'strict' || paths?.target !== path));
+  // A rewrite needs the groups of a regular expression.
+  if (isRewritten(path, paths)) return true;
+  // `/` stays a prefix, so that it ranks last.
+  if (path === '/') return false;
+  // With `nginx_strict`, there is no other exception.
+  if (nginxMode === 'strict') return true;
+  // A path that is its own rewrite target keeps its type.
+  return paths?.target !== path;
 }
 
-/** ingress-nginx reads `ImplementationSpecific` as `Prefix`. Without `nginx_strict`, its classes compare it as text. */
-function toLiteral({ path, pathType }: Path, { nginxMode, ownPaths }: IngressFeatures): HttpPathMatch {
+function toLiteral({ path, pathType }: Path, features: IngressFeatures): HttpPathMatch {
   if (pathType === 'Exact') return { type: 'Exact', value: path };
-  const isText =
-    nginxMode === 'strict'
-      ? hasTrailingSlash(path)
-      : nginxMode === 'default' && pathType === 'ImplementationSpecific' && !path.endsWith('/');
-  // Only a prefix of whole segments can be replaced.
-  return isText && ownPaths?.replacement === undefined
+  return isNginxTextPrefix({ path, pathType }, features)
     ? { type: 'RegularExpression', value: textPrefixPattern(path) }
     : { type: 'PathPrefix', value: path };
+}
+
+/** Whether a class of ingress-nginx compares a prefix as text, and not by whole segments. */
+function isNginxTextPrefix({ path, pathType }: Path, { nginxMode, ownPaths }: IngressFeatures): boolean {
+  // The gateway's own `rewrite-target` can replace only a prefix of whole segments.
+  if (ownPaths?.replacement !== undefined) return false;
+  // ingress-nginx reads `ImplementationSpecific` as `Prefix`, but `/docs/` does not match `/docs`.
+  if (nginxMode === 'strict') return hasTrailingSlash(path);
+  // Without `nginx_strict`, an `ImplementationSpecific` path `/admin` also matches `/admin.php`.
+  return nginxMode === 'default' && pathType === 'ImplementationSpecific' && !path.endsWith('/');
 }
 
 function hasTrailingSlash(path: string): boolean {

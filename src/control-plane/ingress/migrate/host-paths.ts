@@ -4,7 +4,7 @@ import { createdAtOf } from '../../graph/conflicts/precedence.js';
 import { withCanaries } from '../canaries.js';
 import { type ClaimedIngress, ClaimedIngresses } from '../claimed-ingresses.js';
 import type { IngressHost } from '../ingress-hosts.js';
-import { hostUses, pathContextOf } from '../ingress-routes.js';
+import { hostUses, pathContextOf } from '../host-uses.js';
 import { redirectedPathOf, toPathMatch } from '../path-match.js';
 import type { IngressSettings } from '../settings.js';
 

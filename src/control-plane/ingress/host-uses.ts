@@ -1,0 +1,105 @@
+/** What the routes of one namespace must know about the Ingresses of the whole class. */
+import type { Views } from '../graph/memory/lookup.js';
+import { type PathContext, wantsRegex } from './path-match.js';
+import type { ServedIngress } from './served-ingress.js';
+
+/** How the Ingresses of a class, taken together, use one host. */
+export interface HostUse {
+  /** An Ingress has the prefix `/`, so a default backend gets no request for this host. */
+  readonly hasRoot: boolean;
+  /** A path is a regular expression. All paths of the host then are, because they share one order of precedence. */
+  readonly hasRegex: boolean;
+  /** An Ingress has a rule for the requests that no path matches, such as a default backend or a redirect. */
+  readonly hasCatchAll: boolean;
+}
+
+/** The rows of three tables. A namespace is translated again only if a row that it has read changes. */
+export interface HostUses {
+  /** By host, for each host that an Ingress names. `''` stands for rules without a host. */
+  readonly hosts: HostUse;
+  /** The set of paths under `nginx_strict`, by {@link pathKey}. */
+  readonly strictPaths: true;
+  /** The set of wildcards that occur in the rules, aliases or certificates of several namespaces. */
+  readonly sharedWildcards: true;
+}
+
+const UNUSED: HostUse = { hasRoot: false, hasRegex: false, hasCatchAll: false };
+
+/**
+ * @example
+ * // in:  shop/web has a.test with the prefix /; blog/web has a.test with /p/[0-9]+ and use-regex
+ * // out: hosts.get('a.test') is { hasRoot: true, hasRegex: true, hasCatchAll: false }
+ */
+export function hostUses(ofClass: readonly ServedIngress[]): Views<HostUses> {
+  const hosts = new Map<string, HostUse>();
+  const add = (host: string, use: HostUse): void => {
+    hosts.set(host, union(hosts.get(host) ?? UNUSED, use));
+  };
+  const strictPaths = new Map<string, true>();
+  for (const member of ofClass) {
+    for (const host of member.hosts) {
+      add(host.host, useOf(member, host));
+      if (member.features.nginxMode === 'strict')
+        for (const { path } of host.paths) strictPaths.set(pathKey(host.host, path), true);
+    }
+    // An Ingress with only a default backend gets the unmatched requests of all unnamed hosts.
+    if (member.hosts.length === 0 && member.ingress.spec.defaultBackend)
+      add('', { ...UNUSED, hasCatchAll: true });
+  }
+  return { hosts, strictPaths, sharedWildcards: sharedWildcardsOf(ofClass) };
+}
+
+export function pathContextOf(uses: Views<HostUses>, host: string, path: string): PathContext {
+  return {
+    isRegexHost: uses.hosts.get(host)?.hasRegex === true,
+    hasBare: /.\/$/.test(path) && uses.strictPaths.get(pathKey(host, path.slice(0, -1))) === true,
+  };
+}
+
+function pathKey(host: string, path: string): string {
+  return `${host} ${path}`;
+}
+
+function useOf(
+  { ingress, features }: ServedIngress,
+  { paths, hasSnippetRoot, isRedirected }: ServedIngress['hosts'][number],
+): HostUse {
+  const hasPrefix = (text: string): boolean =>
+    paths.some(({ path, pathType }) => path === text && pathType !== 'Exact');
+  return {
+    hasRoot: hasPrefix('/'),
+    hasRegex: paths.some(({ path }) => wantsRegex(path, features.paths)),
+    hasCatchAll: hasPrefix('') || (hasSnippetRoot ?? isRedirected ?? ingress.spec.defaultBackend) !== undefined,
+  };
+}
+
+/** The eight possible values. Rows are compared by identity, so equal uses must be the same object. */
+const interned = new Map<string, HostUse>();
+
+function union(a: HostUse, b: HostUse): HostUse {
+  const use = {
+    hasRoot: a.hasRoot || b.hasRoot,
+    hasRegex: a.hasRegex || b.hasRegex,
+    hasCatchAll: a.hasCatchAll || b.hasCatchAll,
+  };
+  const key = Object.values(use).join();
+  const known = interned.get(key);
+  if (!known) interned.set(key, use);
+  return known ?? use;
+}
+
+function sharedWildcardsOf(ofClass: readonly ServedIngress[]): ReadonlyMap<string, true> {
+  const firstNamespaces = new Map<string, string>();
+  const shared = new Map<string, true>();
+  for (const { ingress, hosts } of ofClass) {
+    const { namespace } = ingress.metadata;
+    const ofCertificates = (ingress.spec.tls ?? []).flatMap((tls) => tls.hosts ?? []);
+    for (const host of [...hosts.map((one) => one.host), ...ofCertificates]) {
+      if (!host.startsWith('*.')) continue;
+      const first = firstNamespaces.get(host);
+      if (first === undefined) firstNamespaces.set(host, namespace);
+      else if (first !== namespace) shared.set(host, true);
+    }
+  }
+  return shared;
+}
