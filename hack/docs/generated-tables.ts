@@ -148,11 +148,7 @@ function fields(settings: TProperties): string {
   const schema: TSchema = Type.Omit(Type.Object(settings), ['targetRefs', 'targetSelectors']);
   return table(
     ['Field', 'Value', 'Meaning'],
-    fieldRows(schema).map(({ path, value, meaning }) => [
-      `\`${path}\``,
-      value,
-      meaning,
-    ]),
+    fieldRows(schema).map(({ path, value, meaning }) => [`\`${path}\``, value, meaning]),
   );
 }
 

@@ -5,8 +5,12 @@ import type { Services } from './tracked-objects.js';
 import { servicePortOf } from './backend-reference.js';
 
 /**
- * Resolves an `auth-url` on the host of the request, such as `https://$host/oauth2/auth`. The Service of that path is
- * called directly, not through the gateway.
+ * Resolves an `auth-url` on the host of the request. The Service of that path is called directly, not through the
+ * gateway.
+ *
+ * @example
+ * // in:  auth-url: https://$host/oauth2/auth, where an Ingress of the host sends /oauth2 to the Service proxy
+ * // out: authentication.service with a backendRef to proxy and the path /oauth2/auth
  */
 export function withAuthServices<T extends ServedIngress>(
   members: readonly T[],

@@ -7,6 +7,10 @@ type Path = IngressHost['paths'][number];
 /**
  * Attaches the backend of each canary to the same path of another Ingress in its namespace. A canary serves nothing by
  * itself. The first canary of a path wins.
+ *
+ * @example
+ * // in:  web has a.test/ to v1; next has a.test/ to v2, with canary and canary-weight: 10
+ * // out: the path of web gets { canary: { backend: v2, weight: 10, total: 100 } }, and next has no hosts
  */
 export function withCanaries<T extends ServedIngress>(
   members: readonly T[],
@@ -33,7 +37,7 @@ export function withCanaries<T extends ServedIngress>(
   );
   return members.map((member) => {
     if (member.features.canary)
-      return { ...member, hosts: [], features: withLostPathReported(member, taken) };
+      return { ...member, hosts: [], features: withOrphanedPathReported(member, taken) };
     const hasCanary = keyedPathsOf(member).some(([key]) => canaries.has(key));
     return hasCanary
       ? { ...member, hosts: member.hosts.map((host) => joined(member, host, canaries)) }
@@ -46,6 +50,7 @@ function keyedPathsOf({
   hosts,
   features,
 }: ServedIngress): readonly (readonly [key: string, path: Path])[] {
+  // ingress-nginx reads `ImplementationSpecific` as `Prefix`, so a canary may have either type.
   const typeOf = ({ pathType }: Path): string =>
     features.nginxMode === 'strict' && pathType === 'ImplementationSpecific' ? 'Prefix' : pathType;
   return hosts.flatMap(({ host, paths }) =>
@@ -66,7 +71,10 @@ function joined(
 }
 
 /** Reports a canary that has no main Ingress, because it gets no requests. */
-function withLostPathReported(member: ServedIngress, taken: ReadonlySet<string>): ServedIngress['features'] {
+function withOrphanedPathReported(
+  member: ServedIngress,
+  taken: ReadonlySet<string>,
+): ServedIngress['features'] {
   const { features } = member;
   const lost = keyedPathsOf(member).find(([key]) => !taken.has(key));
   if (!lost) return features;

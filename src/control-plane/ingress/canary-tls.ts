@@ -47,7 +47,7 @@ export function routedCanaryPorts(members: readonly Member[], cluster: ClusterSn
   return [...ports].sort();
 }
 
-/** `members` have their canaries attached. */
+/** The canaries that inherit TLS. `members` must be the result of `withCanaries`. */
 export function inheritingCanaries(
   members: readonly Member[],
   { Service, routedPorts }: CanaryTlsInputs,

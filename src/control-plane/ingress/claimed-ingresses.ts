@@ -26,15 +26,17 @@ export interface ClaimedIngress extends IngressClaim, ServedIngress {
 
 interface Rows {
   readonly configMaps: ConfigMap;
-  /** One row, because the default class concerns every Ingress. */
+  /** All IngressClasses as one row, because a change of the default class affects every Ingress. */
   readonly classes: ClusterSnapshot['IngressClass'];
-  /** One row. Only Ingresses that refer to another namespace read it. */
+  /** All ReferenceGrants as one row. Only Ingresses that refer to another namespace depend on it. */
   readonly grants: ClusterSnapshot['ReferenceGrant'];
 }
 
 const ALL = '';
 
-/** The Ingresses that this controller serves, each read on its own. */
+/**
+ * Selects the Ingresses that this controller serves, and reads the annotations of each, independently of the others.
+ */
 export class ClaimedIngresses {
   readonly #settings: IngressSettings;
   readonly #names: KnownNames | undefined;
@@ -108,7 +110,10 @@ export class ClaimedIngresses {
   }
 }
 
-/** A class that old manifests name without an IngressClass object counts as ingress-nginx if its classes are served. */
+/**
+ * Whether the annotations of ingress-nginx apply. A class from the legacy annotation that has no IngressClass counts as
+ * one of ingress-nginx, if the gateway serves that controller's classes.
+ */
 export function appliesNginxAnnotations({ ingressClass }: IngressClaim, settings: IngressSettings): boolean {
   if (settings.nginxAnnotations) return true;
   return ingressClass

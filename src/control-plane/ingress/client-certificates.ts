@@ -17,7 +17,7 @@ export function withClientCertificates<T extends ServedIngress>(members: readonl
   return members.map((member) => {
     const found = hostKeysOf(member).map((key) => requiringByHost.get(key)?.[0]?.member);
     const owners = new Set(found.filter((owner) => owner !== undefined));
-    // An older Ingress that requires less does not weaken this one.
+    // The Ingress's own requirement applies too, so an older Ingress with a weaker one cannot relax it.
     if (member.features.clientCertificate) owners.add(member);
     else if (hasOnlyChallenges(member)) return member;
     const [owner] = owners;

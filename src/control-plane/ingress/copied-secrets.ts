@@ -44,7 +44,7 @@ export function copiedSecrets(members: readonly ServedIngress[], secrets: Secret
   );
 }
 
-/** Makes a problem name the original of a copy. */
+/** Replaces the name of a copied Secret in a problem with that of the original. */
 export function withOriginalSecret(problem: ProblemRecord): ProblemRecord {
   const { reference, cause } = problem;
   const { name } = parseNamespacedName(reference?.key ?? '');
@@ -53,7 +53,7 @@ export function withOriginalSecret(problem: ProblemRecord): ProblemRecord {
   return { ...problem, reference: { ...reference, key }, cause: cause.replace(reference.key, () => key) };
 }
 
-/** The key of a copy's original, or else the given key. */
+/** Returns the key of the original for a copied Secret, and any other key unchanged. */
 export function originalSecretKey(key: string): string {
   const { name } = parseNamespacedName(key);
   return isCopy(name) ? originalOf(name) : key;

@@ -9,7 +9,7 @@ import { GATEWAY_NAMESPACE, impliedName } from '../apis/ingress/implied-names.js
 import type { Ingress } from '../apis/ingress/index.js';
 import type { SecretBytes } from '../../shared/util/secret-bytes.js';
 
-/** The certificate for names that have no other: a Secret (`namespace/name`), or the content of a file. */
+/** The certificate for hosts without one of their own: a Secret (`namespace/name`), or the content of a file. */
 export type DefaultCertificate =
   | { readonly secret: string }
   | { readonly file: string; readonly chain: string; readonly privateKey: SecretBytes };
@@ -60,7 +60,7 @@ export function tlsWithoutSecret({ spec }: Ingress): readonly string[] {
   );
 }
 
-/** The message for such an entry if there is no default certificate. */
+/** The message for an entry of `spec.tls` without a Secret, if there is no default certificate. */
 export const NO_DEFAULT =
   'names no Secret, so its hosts have no valid certificate and are served without a redirect to HTTPS: set secretName, or tls.default_certificate in the configuration file';
 

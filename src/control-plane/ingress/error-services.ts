@@ -10,7 +10,13 @@ import type { Services } from './tracked-objects.js';
 /** The API allows this many statuses for one page. */
 const MAX_STATUSES = 64;
 
-/** Turns the error Service of each Ingress into error pages of its policy. */
+/**
+ * Turns the error Service of each Ingress into error pages of its policy.
+ *
+ * @example
+ * // in:  custom-http-errors: "404" and default-backend: pages
+ * // out: errorPages with the status 404 and a backendRef to the first TCP port of pages
+ */
 export function withErrorServices<T extends ServedIngress>(
   members: readonly T[],
   services: Services,
@@ -67,7 +73,10 @@ export function firstPortOf(service: Service | undefined): number | undefined {
   return service?.spec.ports.find(({ protocol }) => protocol === 'TCP')?.port;
 }
 
-/** The engine cannot name a missing Service. The page is for all paths, so this works only if they share one Service. */
+/**
+ * The headers that tell the error page which Service is missing. The engine cannot supply them, and one page covers all
+ * paths, so they are set only if all paths share one Service.
+ */
 function absentService(
   hosts: readonly IngressHost[],
   isAbsent: (name: string) => boolean,

@@ -1,8 +1,14 @@
 /**
  * Expresses Ingresses as Gateway API objects, so that both are processed by the same code.
  *
- * It takes a snapshot, and adds a class, a Gateway, ListenerSets, routes and policies that are equivalent to the
- * Ingresses, under names that no other object can have. Unchanged objects keep their identity from the previous pass.
+ * It takes a snapshot, and adds *implied* objects that are equivalent to the Ingresses, under names that no real object
+ * can have. Unchanged objects keep their identity from the previous pass. `test/golden` has complete inputs and
+ * outputs.
+ *
+ * @example
+ * // in:  Ingress shop/web of the class nginx, with a rule and a certificate for a.test, and limit-rps
+ * // out: a GatewayClass and a Gateway for the class, a ListenerSet for the namespace shop,
+ * //      HTTPRoutes for a.test over HTTPS and HTTP, and a TricksterTrafficPolicy with the rate limit
  */
 import { type ClusterSnapshot, withForeignPolicies } from '../apis/cluster-snapshot.js';
 import type { ConfigMap } from '../apis/core/config-map.js';
@@ -64,7 +70,9 @@ export interface ExpanderOptions extends SnippetSupport {
   readonly controllerName: string;
   readonly names?: KnownNames;
   readonly certificateNames?: CertificateNames;
-  /** Set when the result outlives the moment, as in `migrate`: missing endpoints and certificates then change nothing. */
+  /**
+   * Set by `migrate`, whose output must not depend on temporary state: missing endpoints and certificates are ignored.
+   */
   readonly ignoresState?: boolean;
 }
 
@@ -81,7 +89,7 @@ interface Expansion extends Omit<ExpandedCluster, 'cluster'> {
   readonly guards: readonly ForeignPolicy[];
 }
 
-const NOTHING = { ingresses: [], implied: [], events: [] } as const;
+const NO_INGRESSES = { ingresses: [], implied: [], events: [] } as const;
 
 export class IngressExpander {
   readonly #settings: IngressSettings;
@@ -108,7 +116,7 @@ export class IngressExpander {
   expand(cluster: ClusterSnapshot): ExpandedCluster {
     const { nginxConfigMap, tcpServicesConfigMap, udpServicesConfigMap } = this.#settings;
     const hasConfigMaps = (nginxConfigMap ?? tcpServicesConfigMap ?? udpServicesConfigMap) !== undefined;
-    if (cluster.Ingress.size === 0 && !hasConfigMaps) return { cluster, ...NOTHING };
+    if (cluster.Ingress.size === 0 && !hasConfigMaps) return { cluster, ...NO_INGRESSES };
     const claimed = this.#claimed.of(cluster);
     const idle =
       this.#options.ignoresState === true ? [] : this.#idleCanaries.of(claimed, cluster.EndpointSlice);
@@ -156,7 +164,7 @@ export class IngressExpander {
     const services = new TrackedObjects(cluster.Service);
     const secrets = new TrackedObjects(cluster.Secret);
     const configMaps = new TrackedObjects(cluster.ConfigMap);
-    // `migrate` closes and widens the rules itself, because it knows their controller.
+    // `migrate` skips these steps. It knows the former controller, so it handles that controller's annotations itself.
     const certified =
       this.#options.ignoresState === true
         ? claimed
@@ -244,13 +252,15 @@ export class IngressExpander {
     tracked: Omit<Tracked, 'configMaps'>,
   ): readonly ExpandedNamespace[] {
     const environment = { ...hostUses(ofClass), ...tracked };
-    return [...Map.groupBy(ofClass, ({ ingress }) => ingress.metadata.namespace)].map(([namespace, members]) => {
-      const key = `${namespace}/${className}`;
-      const expander =
-        this.#namespaces.find(key) ?? new NamespaceExpander(this.#settings, this.#options.certificateNames);
-      this.#namespaces.set(key, expander);
-      return expander.expand(members, environment);
-    });
+    return [...Map.groupBy(ofClass, ({ ingress }) => ingress.metadata.namespace)].map(
+      ([namespace, members]) => {
+        const key = `${namespace}/${className}`;
+        const expander =
+          this.#namespaces.find(key) ?? new NamespaceExpander(this.#settings, this.#options.certificateNames);
+        this.#namespaces.set(key, expander);
+        return expander.expand(members, environment);
+      },
+    );
   }
 }
 

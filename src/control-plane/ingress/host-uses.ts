@@ -39,8 +39,8 @@ export function hostUses(ofClass: readonly ServedIngress[]): Views<HostUses> {
   for (const member of ofClass) {
     for (const host of member.hosts) {
       add(host.host, useOf(member, host));
-      if (member.features.nginxMode === 'strict')
-        for (const { path } of host.paths) strictPaths.set(pathKey(host.host, path), true);
+      const paths = member.features.nginxMode === 'strict' ? host.paths : [];
+      for (const { path } of paths) strictPaths.set(pathKey(host.host, path), true);
     }
     // An Ingress with only a default backend gets the unmatched requests of all unnamed hosts.
     if (member.hosts.length === 0 && member.ingress.spec.defaultBackend)
@@ -69,7 +69,8 @@ function useOf(
   return {
     hasRoot: hasPrefix('/'),
     hasRegex: paths.some(({ path }) => wantsRegex(path, features.paths)),
-    hasCatchAll: hasPrefix('') || (hasSnippetRoot ?? isRedirected ?? ingress.spec.defaultBackend) !== undefined,
+    hasCatchAll:
+      hasPrefix('') || (hasSnippetRoot ?? isRedirected ?? ingress.spec.defaultBackend) !== undefined,
   };
 }
 

@@ -11,7 +11,13 @@ interface RedirectedHost {
 
 const ROOT: HttpRouteRule = { matches: [{ path: { type: 'PathPrefix', value: '/' } }] };
 
-/** The rules for the HTTP port. `offloaded` serve the requests whose TLS a load balancer has terminated. */
+/**
+ * The rules for the HTTP port. The `offloaded` rules serve requests whose TLS a load balancer has terminated.
+ *
+ * @example
+ * // in:  a rule for /api, behind a trusted proxy
+ * // out: /api with X-Forwarded-Proto: https goes to the backend; any other request for /api is redirected to https
+ */
 export function redirectedRules(
   rules: readonly HttpRouteRule[],
   offloaded: readonly HttpRouteRule[],

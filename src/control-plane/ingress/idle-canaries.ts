@@ -11,7 +11,7 @@ export class IdleCanaries {
   #members: readonly ServedIngress[] = [];
   #services: readonly string[] = [];
 
-  /** Returns `namespace/name` of each. */
+  /** Returns the `namespace/name` of each such Service. */
   of(members: readonly ServedIngress[], slices: ReadonlyMap<string, EndpointSlice>): readonly string[] {
     if (members !== this.#members)
       this.#services = members.filter(({ features }) => features.canary).flatMap(canaryServicesOf);

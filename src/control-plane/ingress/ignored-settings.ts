@@ -26,7 +26,7 @@ const SATISFIED: ReadonlyMap<string, RegExp> = new Map([
   ['use-http2', /^true$/i],
 ]);
 
-/** Keys whose function the configuration file has. */
+/** Keys that an option of the gateway's configuration file replaces. */
 const REPLACEMENTS: readonly (readonly [keys: RegExp, option: string])[] = [
   [/^(use-forwarded-headers|enable-real-ip|proxy-real-ip-cidr)$/, 'listeners.default.trusted_proxies'],
   [/^use-proxy-protocol$/, 'listeners.default.proxy_protocol'],
@@ -51,7 +51,10 @@ function accessWarning(configMap: ObjectRef, name: string): PlannedEvent {
   return warning(configMap, 'IgnoredSetting', aboutField(`data["${name}"]`, message), 'AccessSettingIgnored');
 }
 
-/** The keys that the gateway does not read, and the `inert` ones, which it can read but ingress-nginx ignores. */
+/**
+ * Finds the ConfigMap keys that the gateway does not read, and the `inert` keys, which it can read but ingress-nginx
+ * ignores.
+ */
 export function classifySettings(
   settings: IngressSettings,
   configMaps: ConfigMaps,

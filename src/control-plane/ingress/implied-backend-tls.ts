@@ -23,13 +23,16 @@ type Target = BackendTlsPolicy['spec']['targetRefs'][number];
 
 export type BackendTlsInputs = Pick<ClusterSnapshot, 'BackendTLSPolicy'> & CanaryTlsInputs;
 
-/** A Service port that an Ingress reaches over TLS. A user's policy wins, then the first Ingress. */
+/**
+ * An Ingress's request to reach a Service port over TLS. A port has one set of TLS settings: those of a user's
+ * BackendTLSPolicy, or else of the first Ingress.
+ */
 interface Claim<T> {
   readonly user: T;
   readonly target: Target;
-  /** The name of the BackendTLSPolicy that wins. */
+  /** The name of the user's BackendTLSPolicy for the Service, which takes precedence. */
   readonly policy: string | undefined;
-  /** The Ingress that wins, which can be the same one for an earlier path. */
+  /** The Ingress that has claimed the port earlier. That can be the same Ingress, for an earlier path. */
   readonly earlier: T | undefined;
 }
 
@@ -60,7 +63,13 @@ export function* backendTlsClaims<T extends TlsUser>(
   }
 }
 
-/** A BackendTLSPolicy for each claim that wins. */
+/**
+ * A BackendTLSPolicy for each Service port that is claimed first and has no policy of a user.
+ *
+ * @example
+ * // in:  Ingress shop/web with backend-protocol: HTTPS and a path to the Service api
+ * // out: BackendTLSPolicy ingress:web for api, with the hostname api.shop.svc and without verification
+ */
 export function* impliedBackendTls(
   users: readonly TlsUser[],
   cluster: BackendTlsInputs,

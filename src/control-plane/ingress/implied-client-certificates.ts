@@ -7,7 +7,14 @@ import type { TricksterTrafficPolicy } from '../apis/policy/traffic/trickster-tr
 import { POLICY_API_VERSION, targetOf } from './implied-policies.js';
 import type { ServedIngress } from './served-ingress.js';
 
-/** Separate policies, so that `satisfy: any` never accepts a password instead of a certificate. */
+/**
+ * A policy for each client certificate requirement. They are separate from the main policy, so that `satisfy: any`
+ * never accepts a password instead of a certificate.
+ *
+ * @example
+ * // in:  Ingress web with auth-tls-secret: shop/ca
+ * // out: TricksterTrafficPolicy ingress:web:certificates, whose authentication.clientCertificate names that Secret
+ */
 export function certificatePolicies({
   ingress,
   certificateGuards = [],

@@ -11,7 +11,13 @@ import type { IngressSettings } from './settings.js';
 
 const API_VERSION = `${GATEWAY_GROUP}/v1`;
 
-/** The GatewayClass for an IngressClass, with the same parameters. */
+/**
+ * The GatewayClass for an IngressClass, with the same parameters.
+ *
+ * @example
+ * // in:  IngressClass nginx, whose parameters name a ConfigMap
+ * // out: GatewayClass ingress:nginx, whose parametersRef names that ConfigMap
+ */
 export function impliedClass(
   { className, ingressClass }: IngressClaim,
   controllerName: string,
@@ -35,7 +41,13 @@ export function impliedClass(
   };
 }
 
-/** One Gateway for all Ingresses of a class. */
+/**
+ * One Gateway for all Ingresses of a class.
+ *
+ * @example
+ * // in:  IngressClass nginx
+ * // out: Gateway nginx of the class ingress:nginx, with one HTTP listener that all namespaces may use
+ */
 export function impliedGateway(
   { className, ingressClass }: IngressClaim,
   { httpPort }: IngressSettings,
@@ -87,7 +99,7 @@ function certificatePairs(served: ServedIngress, defaultCertificate?: string): r
   return [...pairs, ...others];
 }
 
-/** An entry without hosts covers the hosts of the rules. */
+/** The hosts and Secrets in `spec.tls`. An entry without hosts covers the hosts of the rules. */
 function ownPairs(
   { ingress: { spec }, missingSecrets = [], withoutCertificate }: ServedIngress,
   defaultCertificate?: string,
@@ -180,7 +192,13 @@ export function tlsOptionsOf(ingresses: readonly ServedIngress[]): ReadonlyMap<s
   return options;
 }
 
-/** The HTTPS listeners of one namespace. They are in that namespace because the certificates are. */
+/**
+ * The HTTPS listeners of one namespace. They are in that namespace because the certificates are.
+ *
+ * @example
+ * // in:  the class nginx in shop, with the certificates { a.test: [tls] }
+ * // out: ListenerSet shop/ingress:nginx with the listener a.test, which terminates TLS with the Secret tls
+ */
 export function impliedListenerSet(
   {
     namespace,

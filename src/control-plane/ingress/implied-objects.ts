@@ -26,7 +26,7 @@ interface OfKind {
   readonly joined: JoinedMaps<ImpliedObject>;
 }
 
-/** Adds the implied objects to a snapshot. A map stays the same object until something in it changes. */
+/** Adds the implied objects to a snapshot. The map of a kind keeps its identity until one of its objects changes. */
 export class ImpliedObjects {
   readonly #kinds = new Map<ImpliedObject['kind'], OfKind>();
   #objects: List<ImpliedObject> = [];

@@ -11,7 +11,13 @@ interface Passthrough {
   readonly route: TlsRoute;
 }
 
-/** Hosts whose TLS connections are passed through to the backend of `/`, or else of the first path. */
+/**
+ * Passes the TLS connections of each host through to the backend of `/`, or else of the first path.
+ *
+ * @example
+ * // in:  Ingress web with ssl-passthrough, and a.test/ to db:443
+ * // out: ListenerSet ingress:web:tls with a Passthrough listener for a.test, and a TLSRoute of that name to db:443
+ */
 export function impliedPassthrough(
   { ingress, className, hosts, features }: ServedIngress,
   httpsPort: number,

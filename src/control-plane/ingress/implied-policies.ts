@@ -13,7 +13,13 @@ import type { WithAnyAppProtocol } from '../apis/ingress/implied-names.js';
 
 export const POLICY_API_VERSION = 'trickstercache.org/v1alpha1';
 
-/** The traffic policy that the annotations of an Ingress stand for. */
+/**
+ * The traffic policy that is equivalent to the annotations of an Ingress.
+ *
+ * @example
+ * // in:  Ingress web with allowlist-source-range: 10.0.0.0/8
+ * // out: TricksterTrafficPolicy ingress:web, which targets the Ingress and has ipACL.allow: [10.0.0.0/8]
+ */
 export function impliedTrafficPolicy(
   ingress: Ingress,
   { traffic = {}, requestRewriter = [], nginxMode }: IngressFeatures,
@@ -39,6 +45,11 @@ export function isImpliedMirror(name: string): boolean {
   return name.endsWith(MIRROR);
 }
 
+/**
+ * @example
+ * // in:  Ingress web with mirror-target: https://copy.test$request_uri
+ * // out: TricksterTrafficPolicy ingress:web:mirror, with mirror.url for that host
+ */
 export function impliedMirror(
   ingress: Ingress,
   { mirror }: IngressFeatures,
@@ -53,6 +64,11 @@ export function impliedMirror(
   };
 }
 
+/**
+ * @example
+ * // in:  Ingress web with trickstercache.org/handler: proxycache
+ * // out: TricksterCachePolicy ingress:web, which targets the Ingress and has handler: proxycache
+ */
 export function impliedCachePolicy(
   ingress: Ingress,
   { cache }: IngressFeatures,
@@ -77,8 +93,12 @@ const HEADERS = {
 };
 
 /**
- * What ingress-nginx does for every Ingress. Applications trust the headers, so the gateway always overwrites them.
- * Annotations and policies override the backend settings.
+ * A policy on the class's Gateway with what ingress-nginx does for every Ingress. Applications trust the headers, so
+ * the gateway always overwrites them. Annotations and policies override the backend settings.
+ *
+ * @example
+ * // in:  the Gateway nginx and an empty ConfigMap
+ * // out: a policy that sets X-Real-IP and the other HEADERS, drops headers with underscores, and retries twice
  */
 export function impliedHeaders(
   { metadata }: Gateway,
@@ -106,14 +126,20 @@ export function impliedHeaders(
         ...(sendsOnlyClient(ingress, settings)
           ? [['header', 'expand', 'X-Forwarded-For', '${client_ip}']]
           : []),
-        // CGI applications read it as the setting HTTP_PROXY (CVE-2016-5385).
+        // CGI applications read the `Proxy` header as the variable HTTP_PROXY (CVE-2016-5385).
         ['header', 'delete', 'Proxy'],
       ],
     },
   };
 }
 
-/** The body limit for the Ingresses of a class that have no `proxy-body-size`. */
+/**
+ * The body limit for the Ingresses of a class that have no `proxy-body-size`.
+ *
+ * @example
+ * // in:  the Gateway nginx and 10485760
+ * // out: TricksterTrafficPolicy nginx:body-size on that Gateway, with requestBody.maxSize: "10485760"
+ */
 export function impliedBodyLimit({ metadata }: Gateway, bytes: number): TricksterTrafficPolicy {
   const { name } = metadata;
   return {

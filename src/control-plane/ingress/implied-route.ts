@@ -46,7 +46,10 @@ export interface RouteParts {
   readonly redirectsUnmatched: boolean;
   /** Serves the requests that no path of the host matches. */
   readonly fallback?: IngressBackend;
-  /** Without `fallback`, set if those requests get the annotations of this Ingress and the operator's default backend. */
+  /**
+   * The operator's default backend, if there is no `fallback` and unmatched requests get the annotations of this
+   * Ingress.
+   */
   readonly unmatchedBackends?: readonly HttpBackendRef[];
   readonly serviceOf: (name: string) => Service | undefined;
   readonly features: IngressFeatures;
@@ -54,15 +57,22 @@ export interface RouteParts {
 
 const EVERY_PATH: HttpRouteRule['matches'] = [{ path: { type: 'PathPrefix', value: '/' } }];
 
-/** The part of a host that one route serves. */
-interface Served {
+/** The listeners and rules of one route. A host can need one route for HTTPS and another for HTTP. */
+interface RouteAttachment {
   readonly parentRefs: readonly ParentRef[];
   readonly rules: readonly HttpRouteRule[];
   /** Distinguishes the routes of one host. */
   readonly suffix?: string;
 }
 
-/** The routes for one host of an Ingress. Plain HTTP gets a separate route if it is handled differently. */
+/**
+ * The routes for one host of an Ingress. Plain HTTP gets a separate route if it is handled differently.
+ *
+ * @example
+ * // in:  Ingress web: a.test/api (Prefix) to api:80, with a certificate and ssl-redirect
+ * // out: ingress:web on the HTTPS listeners: PathPrefix /api to api:80
+ * //      ingress:web:redirect on the HTTP listener: PathPrefix /api with a RequestRedirect to https
+ */
 export function impliedRoutes(parts: RouteParts): readonly HttpRoute[] {
   const { className, features, isSecure, listeners } = parts;
   const plain = { group: GATEWAY_GROUP, kind: 'Gateway', namespace: GATEWAY_NAMESPACE, name: className };
@@ -87,7 +97,10 @@ export function impliedRoutes(parts: RouteParts): readonly HttpRoute[] {
   ];
 }
 
-/** `force-ssl-redirect` redirects a host without a certificate. So does `spec.tls` if the backend has the certificate. */
+/**
+ * The HTTP rules of a host without a certificate. It is redirected only with `force-ssl-redirect`, or if `spec.tls`
+ * lists it and `ssl-passthrough` leaves the certificate to the backend.
+ */
 function plainRules(
   parts: RouteParts,
   rules: readonly HttpRouteRule[],
@@ -108,7 +121,7 @@ function covers(name: string, host: string): boolean {
   return name === host || name === host.replace(/^[^.]+/, '*');
 }
 
-/** HTTPS is served if there is a default certificate. */
+/** The routes of a host that `spec.tls` omits. It is also served over HTTPS if it has an implicit certificate. */
 function routesWithoutCertificate(
   parts: RouteParts,
   {
@@ -170,7 +183,7 @@ function rulesOf(parts: RouteParts): readonly HttpRouteRule[] {
 
 function toRoute(
   { ingress: { metadata }, index, host, supportsNginx, features }: RouteParts,
-  { parentRefs, rules, suffix = '' }: Served,
+  { parentRefs, rules, suffix = '' }: RouteAttachment,
 ): HttpRoute & WithWildcardKinds & WithRequestBuffering & WithAnyAppProtocol {
   return {
     ...(supportsNginx && { allowsAnyAppProtocol: true }),
@@ -221,7 +234,8 @@ function toUnmatchedRule(
   backendRefs: readonly HttpBackendRef[],
   { ingress, features, host }: RouteParts,
 ): HttpRouteRule & WithUnmatchedPaths {
-  // The locations of a server snippet are served by this rule, and a redirect of the Ingress would take them over.
+  // This rule serves the locations of a server snippet, so it must not get the filters of the Ingress: a redirect would
+  // replace those locations.
   if (host.hasSnippetRoot === true) return { matches: EVERY_PATH, backendRefs, isUnmatched: true };
   const filters = filtersAt({ ingress, backend: {} }, features.filters);
   return {
@@ -290,7 +304,10 @@ interface Choice {
   readonly isCanary: boolean;
 }
 
-/** The weighted rule, and the rules for clients that choose by header or, with lower priority, by cookie. */
+/**
+ * Adds a canary to a rule. Returns the weighted rule, and the rules that select a backend by header or, with lower
+ * priority, by cookie.
+ */
 function withCanary(
   rule: HttpRouteRule,
   { canary, backend }: { readonly canary: CanaryFeatures; readonly backend: HttpBackendRef },

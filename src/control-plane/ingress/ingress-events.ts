@@ -52,20 +52,23 @@ function messagesOfIngress(
     if (!isImplied(event.object)) return [event];
     if (kind === 'ListenerSet')
       return certificateEvents(event, (certified ??= certifiedIngresses([...byKey.values()]))).filter(
-        // A missing Secret has its own Event. Reporting that its substitute is for another name adds nothing.
+        // A missing Secret has its own Event, so do not also report that the default certificate is for another host.
         ({ reason, object }) =>
           reason !== 'TLSSecret' || !byKey.get(`${object.namespace}/${object.name}`)?.missingSecrets,
       );
     const made = INGRESS_KINDS.has(kind) ? ingressOfRoute(name) : undefined;
     const one = made && byKey.get(`${namespace}/${made.name}`);
-    if (!one || isAboutStandIn(event, one, made.index)) return [];
+    if (!one || isAboutDefaultCertificate(event, one, made.index)) return [];
     const moved = { ...withFieldsOf(one, made.index, event), object: objectRefOf('Ingress', one.ingress) };
     return [isImpliedMirror(name) ? withRemedy(moved, 'MirrorUnusable') : moved];
   });
 }
 
-/** A route also attaches to the listener for every host, whose default certificate does not serve a host with its own. */
-function isAboutStandIn(
+/**
+ * Whether an Event is about the default certificate of the catch-all listener. A route attaches to that listener too,
+ * but a host with its own certificate is not served by it.
+ */
+function isAboutDefaultCertificate(
   { reason, listener }: PlannedEvent,
   served: ServedIngress,
   hostIndex: number,
@@ -139,7 +142,10 @@ function certifiedIngresses(served: readonly ServedIngress[]): ReadonlyMap<strin
     return [...new Set(hosts)].map((host) => ({ key: `${metadata.namespace} ${host}`, ingress }));
   });
   return new Map(
-    [...Map.groupBy(locations, ({ key }) => key)].map(([key, some]) => [key, some.map(({ ingress }) => ingress)]),
+    [...Map.groupBy(locations, ({ key }) => key)].map(([key, some]) => [
+      key,
+      some.map(({ ingress }) => ingress),
+    ]),
   );
 }
 

@@ -7,7 +7,7 @@ import type { WithAffinityCookie } from '../apis/ingress/implied-names.js';
 export interface IngressHost {
   readonly host: string;
   readonly paths: readonly LocatedPath[];
-  /** For an alias: the host of a rule that it stands for. */
+  /** For an alias or a `www` redirect: the main host, which has the rule. */
   readonly standsFor?: string;
   /** Clients are redirected to `standsFor`. */
   readonly isRedirected?: boolean;

@@ -78,7 +78,10 @@ function tlsPartsOf(
   return { isSecure: unnamed.length > 0, listeners: hostnames.map(listenerNameOf) };
 }
 
-/** Converted routes can only redirect unmatched paths. */
+/**
+ * Decides what happens to the requests that match no path. With `nginx_strict`, the host's oldest Ingress gets a rule
+ * for them. The routes that `migrate` prints cannot have that rule, so they only redirect those requests to HTTPS.
+ */
 function unmatchedParts(
   features: ServedIngress['features'],
   host: IngressHost,
@@ -90,7 +93,10 @@ function unmatchedParts(
     : { redirectsUnmatched: isOwner && host.host !== '' };
 }
 
-/** The 404 with `add-headers` beside an Ingress without a host. No Ingress can have its name, so no annotation applies. */
+/**
+ * Beside an Ingress without a host, ingress-nginx adds `add-headers` to the 404 for unmatched requests. This route does
+ * the same. No Ingress can have its name, so no annotation applies to it.
+ */
 function unknownHostRoutes(parts: RouteParts): readonly HttpRoute[] {
   const { ingress, className, features } = parts;
   const set = features.unmatched?.headers ?? [];
@@ -104,7 +110,7 @@ function unknownHostRoutes(parts: RouteParts): readonly HttpRoute[] {
   });
 }
 
-/** Routes depend on Services only through their port numbers. */
+/** Reuses the routes of a host while their inputs are unchanged. They depend on Services only through port numbers. */
 function memoizedRoutes(memory: Memo<readonly HttpRoute[]>, parts: RouteParts): readonly HttpRoute[] {
   const { serviceOf, contextOf, listeners, unmatchedBackends, ...others } = parts;
   const inputs: unknown[] = [listeners?.join(), JSON.stringify(unmatchedBackends), ...Object.values(others)];

@@ -18,7 +18,7 @@ export class IngressStatuses {
   #given: StatusPlan = [];
   #served: ReadonlyMap<string, ServedIngress> = new Map();
   #plan: StatusPlan = [];
-  /** By class. */
+  /** The addresses of each class's Gateway. */
   readonly #addresses = new Map<string, readonly StatusAddress[]>();
   /** This and the next two are keyed by the `namespace/name` of the Ingress. */
   readonly #ofRoutes = new Map<string, Set<PlannedStatus>>();
@@ -63,7 +63,10 @@ export class IngressStatuses {
     for (const key of this.#served.keys()) this.#outdated.add(key);
   }
 
-  /** The route statuses of the same Ingress, which is marked as outdated. Undefined for other kinds. */
+  /**
+   * Returns the set with the route statuses of this route's Ingress, and marks that Ingress as outdated. Undefined if
+   * the object is not an implied route.
+   */
   #routesBeside({ object }: PlannedStatus): Set<PlannedStatus> | undefined {
     const made = object.kind === 'HTTPRoute' ? ingressOfRoute(object.name) : undefined;
     if (!made) return undefined;
@@ -103,7 +106,7 @@ export class IngressStatuses {
   }
 }
 
-/** Sorts as plans are sorted: by kind, namespace and name. */
+/** A sort key in the order of planned statuses: by kind, namespace and name. */
 function locationOf({ kind, namespace, name }: ObjectRef): string {
   return `${kind}\0${namespace}\0${name}`;
 }

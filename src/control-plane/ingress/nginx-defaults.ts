@@ -7,7 +7,7 @@ import type { IngressSettings } from './settings.js';
 
 /** The settings of the ingress-nginx ConfigMap. */
 export interface NginxDefaults {
-  /** `namespace/name`. */
+  /** The `namespace/name` of the ConfigMap. */
   readonly from: string;
   /** Absent if the ConfigMap does not exist. */
   readonly values?: Readonly<Record<string, string>> | undefined;
@@ -49,7 +49,10 @@ const nginxValuesOf = perObject((data: Readonly<Record<string, string>>) =>
   Object.fromEntries(Object.entries(data).filter(([key]) => isNginxKey(key))),
 );
 
-/** With `nginx_strict`, a key that ingress-nginx ignores is no default, even if an annotation has its name. */
+/**
+ * Reads the ingress-nginx ConfigMap. With `nginx_strict`, a key that ingress-nginx ignores is not used as a default,
+ * even if an annotation has the same name.
+ */
 export function nginxDefaults(from: string, maps: ConfigMaps, isStrict = false): NginxDefaults {
   const data = maps.get(from)?.data;
   return {

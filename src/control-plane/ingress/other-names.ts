@@ -4,6 +4,10 @@ import type { ServedIngress } from './served-ingress.js';
 /**
  * Adds aliases and `www` redirects to the hosts of the Ingresses. An alias covers all paths of its host, from any
  * Ingress. A host that has a rule is never an alias.
+ *
+ * @example
+ * // in:  a rule for a.test, with server-alias: b.test and from-to-www-redirect
+ * // out: the hosts a.test, b.test with the same paths, and www.a.test, which redirects to a.test
  */
 export function withOtherNames<T extends ServedIngress>(members: readonly T[]): readonly T[] {
   const pairs = members.filter(({ features }) => features.aliases?.length).flatMap(aliasesOf);
@@ -28,8 +32,8 @@ export function withOtherNames<T extends ServedIngress>(members: readonly T[]): 
       ),
     );
     const redirected = (features.redirectsWww === true ? named : [])
-      .filter(({ host }) => !host.startsWith('*') && !ruled.has(twinOf(host)))
-      .map(({ host }) => ({ host: twinOf(host), paths: [], standsFor: host, isRedirected: true }));
+      .filter(({ host }) => !host.startsWith('*') && !ruled.has(wwwCounterpartOf(host)))
+      .map(({ host }) => ({ host: wwwCounterpartOf(host), paths: [], standsFor: host, isRedirected: true }));
     const others = [...served, ...redirected];
     return others.length === 0 ? member : { ...member, hosts: [...hosts, ...others] };
   });
@@ -41,6 +45,6 @@ function aliasesOf({ hosts, features: { aliases = [] } }: ServedIngress) {
     .flatMap(({ host }) => aliases.map((alias) => ({ host, alias })));
 }
 
-function twinOf(host: string): string {
+function wwwCounterpartOf(host: string): string {
   return host.startsWith('www.') ? host.slice('www.'.length) : `www.${host}`;
 }

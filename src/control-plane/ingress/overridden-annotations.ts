@@ -1,4 +1,4 @@
-/** Reports the annotations that lose to those of another Ingress, or to a BackendTLSPolicy. */
+/** Reports the annotations that another Ingress or a BackendTLSPolicy overrides. */
 import { isDeepStrictEqual } from 'node:util';
 
 import { keyOf } from '../apis/meta.js';
@@ -11,7 +11,7 @@ import type { ServedIngress } from './served-ingress.js';
 
 interface Override {
   readonly member: ServedIngress;
-  /** Matches the names of the annotations that lose. */
+  /** Matches the names of the overridden annotations. */
   readonly names: RegExp;
   readonly by: string;
   readonly isBypassed?: boolean;

@@ -7,9 +7,9 @@ import type { IngressFeatures, PathFeatures } from './annotations/ingress-featur
 import { isChallengePath } from './ingress-hosts.js';
 import { locationPattern } from '../../shared/formats/http/location-pattern.js';
 
-/** What the other paths of its host mean for a path. */
+/** The facts about a host's other paths that affect how one path is matched. */
 export interface PathContext {
-  /** If one Ingress of the host uses regular expressions, all do. */
+  /** A path of the host, in any Ingress, is a regular expression, so all of its paths are. */
   readonly isRegexHost: boolean;
   /** The host has the same path without its trailing slash. */
   readonly hasBare: boolean;
@@ -17,7 +17,14 @@ export interface PathContext {
 
 type Path = Pick<IngressPath, 'path' | 'pathType'>;
 
-/** On a host with regular expressions, `comparePatterns` orders the matches. */
+/**
+ * The Gateway API match for a path. On a host with regular expressions, `comparePatterns` orders the matches.
+ *
+ * @example
+ * // in:  /api (Prefix)                       out: PathPrefix /api
+ * // in:  /café (Exact)                       out: Exact /caf%C3%A9
+ * // in:  /v[0-9]+ on a host with use-regex   out: a case-insensitive RegularExpression, anchored at the start
+ */
 export function toPathMatch(
   { path, pathType }: Path,
   features: IngressFeatures,
@@ -25,7 +32,7 @@ export function toPathMatch(
 ): HttpPathMatch {
   const { paths, ownPaths, nginxMode } = features;
   if (isUnsupported(pathType)) return { type: pathType, value: path };
-  // A solver's path is exact also on a host with regular expressions, so that it is recognized as one.
+  // An ACME challenge path stays exact on a host with regular expressions, so that the graph recognizes the solver.
   if (!paths && !ownPaths && isChallengePath(path)) return { type: 'Exact', value: path };
   const sent = asSent(path);
   if (ownPaths?.hasRegex === true && pathType === 'ImplementationSpecific')
@@ -73,7 +80,7 @@ function hasTrailingSlash(path: string): boolean {
   return /[^/]\/$/.test(path);
 }
 
-/** For `/docs/`, returns `/docs` if nginx redirects that to it. */
+/** For the path `/docs/`, returns `/docs` if nginx would redirect `/docs` to `/docs/`. */
 export function redirectedPathOf(
   { path }: Path,
   { nginxMode, ownPaths }: IngressFeatures,

@@ -6,7 +6,10 @@ export interface IngressSettings {
   readonly className?: string;
   /** Whether annotations of ingress-nginx apply to all Ingresses, not only to those of its classes. */
   readonly nginxAnnotations: boolean;
-  /** Whether to follow ingress-nginx where it refuses or changes requests that the gateway would serve as they are. */
+  /**
+   * Whether to behave like ingress-nginx even where it refuses or changes requests that the gateway would serve
+   * unchanged.
+   */
   readonly nginxStrict?: boolean;
   /** Whether `ssl-passthrough` is applied. It is by default. */
   readonly allowsPassthrough?: boolean;
@@ -30,7 +33,7 @@ export interface IngressSettings {
   readonly nginxBodyBytes?: number;
   /** The lowest `max_request_body_size_bytes` of the two ports, which no annotation can raise. */
   readonly maxBodyBytes?: number;
-  /** The operator records every request in this way, and no annotation can turn that off. */
+  /** These two are set if the operator logs or traces every request, which no annotation can turn off. */
   readonly logsEveryRequest?: boolean;
   readonly tracesEveryRequest?: boolean;
   /** The implied objects will be printed, so they must not depend on fields that real objects lack. */

@@ -40,7 +40,14 @@ interface Sources {
 
 const VALUE = /^([a-z0-9-]+)\/([a-z0-9-]+):([\w-]+)(?::(PROXY)?(?::(PROXY)?)?)?$/i;
 
-/** Each entry `PORT: NAMESPACE/SERVICE:PORT[:PROXY][:PROXY]` becomes a listener and a route in the namespace of its Service. */
+/**
+ * Each entry `PORT: NAMESPACE/SERVICE:PORT[:PROXY][:PROXY]` becomes a listener and a route in the namespace of its
+ * Service.
+ *
+ * @example
+ * // in:  tcp-services with "5432": db/postgres:5432
+ * // out: in the namespace db, a ListenerSet with a TCP listener on 5432, and a TCPRoute to postgres:5432
+ */
 export function streamServices(
   settings: IngressSettings,
   { configMaps, services, className }: Sources,
@@ -141,7 +148,8 @@ function toObjects(
   const route: ImpliedObject =
     protocol === 'TCP' ? { ...common, kind: 'TCPRoute', spec } : { ...common, kind: 'UDPRoute', spec };
   if (!sendsProxyHeader) return [listenerSet, route];
-  // The policy covers every entry for the Service. In ingress-nginx, each entry decides for itself.
+  // A policy would apply to every entry for the Service, whereas in ingress-nginx each entry has its own setting. With
+  // `nginx_strict`, the route therefore carries it.
   const sending: ImpliedObject & WithProxyHeader = { ...route, sendsProxyHeader };
   return nginxStrict === true && isConverting !== true
     ? [listenerSet, sending]

@@ -8,11 +8,11 @@ export type Secrets = Pick<TrackedObjects<Secret>, 'get' | 'has'>;
 
 export type ConfigMaps = Pick<ReadonlyMap<string, ConfigMap>, 'get'>;
 
-/** Objects by key. It remembers which keys were read, because changes of the others do not matter. */
+/** Looks up objects by key, and records the keys that were read, so that changes to other objects can be ignored. */
 export class TrackedObjects<T> {
   #all: ReadonlyMap<string, T>;
   readonly #requested = new Set<string>();
-  /** Of these, only the existence matters. */
+  /** The keys that were only tested for existence. */
   readonly #tested = new Set<string>();
 
   constructor(all: ReadonlyMap<string, T>) {

@@ -1,4 +1,4 @@
-/** With `nginx_strict`, who serves the requests that match no path of a host. */
+/** With `nginx_strict`, decides which Ingress and backend get the requests that match no path of a host. */
 import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import { compareText } from '../../shared/util/collections/collections.js';
 import type { HttpBackendRef } from '../apis/gateway/index.js';
@@ -31,7 +31,10 @@ export function oldestByHost(members: readonly ServedIngress[]): ReadonlyMap<str
   );
 }
 
-/** No annotation applies to the unmatched paths of unknown hosts. */
+/**
+ * Whether the annotations of an Ingress can apply to the unmatched paths of a host. For a rule without a host, they
+ * cannot.
+ */
 export function getsUnmatched({ unmatched }: IngressFeatures, { host }: IngressHost): boolean {
   return unmatched !== undefined && host !== '';
 }

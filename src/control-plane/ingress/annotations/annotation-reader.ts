@@ -8,7 +8,7 @@ export interface AnnotationOrigin {
   readonly configMap?: string;
 }
 
-/** A problem with one annotation, for its author. */
+/** A problem with one annotation, as it is reported to the owner of the Ingress. */
 export interface AnnotationProblem extends AnnotationOrigin {
   /** `unsupported` is a valid value that the gateway cannot apply. */
   readonly type: 'invalid' | 'unsupported';
@@ -19,9 +19,9 @@ export interface AnnotationProblem extends AnnotationOrigin {
   readonly isPartlyClosed?: boolean;
   /** ingress-nginx ignores the annotation too, so the problem changes nothing in a migration. */
   readonly isInert?: boolean;
-  /** The annotation restricts access, and passed-through TLS connections avoid it. */
+  /** The annotation restricts access, but TLS connections with `ssl-passthrough` bypass it. */
   readonly isBypassed?: boolean;
-  /** The problem is that `configMap` does not exist. */
+  /** Set if the ConfigMap in `configMap` does not exist. */
   readonly isAbsent?: boolean;
 }
 
@@ -98,8 +98,8 @@ export class AnnotationReader {
   }
 
   /**
-   * The value if it matches `form`, so that nothing else reaches a header or a URL. `what` names the form in the
-   * message.
+   * Returns the value only if it matches `form`, so that no unchecked text reaches a header or a URL. `what` describes
+   * the form in the error message.
    */
   matching(
     name: string,
@@ -175,12 +175,15 @@ export class AnnotationReader {
     this.#problems.push({ annotation: name, configMap: from, type: 'invalid', message: why, isGuard });
   }
 
-  /** Whether anything has looked at this key of the ConfigMap. */
+  /** Whether a reader has read this key of the ConfigMap. */
   wasRead(setting: string): boolean {
     return this.#readSettings.has(setting);
   }
 
-  /** Where an annotation was written. With `value`, tells the annotation from a ConfigMap key of the same name. */
+  /**
+   * Returns where a value was written. If both an annotation and a ConfigMap key have the name, `value` decides between
+   * them.
+   */
   originOf(name: string, value?: string): AnnotationOrigin {
     const own = this.#values.get(name)?.trim();
     const isOwn = own !== undefined && (value ?? own) === own;
@@ -206,7 +209,10 @@ export class AnnotationReader {
     return this.#problems;
   }
 
-  /** For a value that it cannot parse, ingress-nginx uses that of the ConfigMap, or else the same default. */
+  /**
+   * Reports an unparsable value. ingress-nginx ignores such a value too, and falls back to the ConfigMap or to the same
+   * default.
+   */
   #refuseUnparsed(name: string, why: Message, { isGuard = false }: Severity = {}): void {
     this.#report(name, 'invalid', why, { isGuard, isInert: !isGuard && this.setting(name) === undefined });
   }

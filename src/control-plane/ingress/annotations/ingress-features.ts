@@ -47,7 +47,7 @@ export interface ClientCertificateFeatures {
   >;
 }
 
-/** The directives of one snippet annotation or ConfigMap key, or those that another annotation stands for. */
+/** The directives of one snippet annotation or ConfigMap key, or those that are generated for another annotation. */
 export interface SnippetPart {
   readonly context: 'http' | 'server' | 'location' | 'auth';
   readonly origin: AnnotationOrigin;
@@ -96,8 +96,8 @@ export interface OwnPaths {
 }
 
 /**
- * The annotations of an Ingress, expressed as Gateway API fields and policies. A route can do whatever an annotation
- * does.
+ * The annotations of an Ingress, expressed as Gateway API fields and policy fields, so that a route can do whatever an
+ * annotation does.
  */
 export interface IngressFeatures {
   readonly traffic?: Omit<TricksterTrafficPolicy['spec'], 'targetRefs' | 'requestRewriter' | 'mirror'>;
@@ -119,11 +119,14 @@ export interface IngressFeatures {
   readonly tlsOptions?: TlsOptions;
   /** The client certificate requirement. It applies to the whole host. */
   readonly clientCertificate?: ClientCertificateFeatures;
-  /** The Service that serves this path on the same host is the authentication service. */
+  /**
+   * The path of an `auth-url` on the request's own host. The Service that serves this path is the authentication
+   * service.
+   */
   readonly authPath?: string;
   /** The `namespace/name` of the Service in `auth-url`, if it is in another namespace and the Ingress may call it. */
   readonly grantedAuthService?: string;
-  /** The same for the Services in `proxy_pass` of snippets. */
+  /** The Services of other namespaces that `proxy_pass` in a snippet names and may call. */
   readonly grantedServices?: readonly string[];
   readonly snippets?: readonly SnippetPart[];
   readonly errorService?: ErrorService;
@@ -152,7 +155,10 @@ export interface IngressFeatures {
   readonly problems?: readonly AnnotationProblem[];
 }
 
-/** A later part wins for a field of a policy, of its `backends` or of a rule. Lists are concatenated. */
+/**
+ * Merges the results of the readers. For a field of a policy, of its `backends` or of a rule, the later part wins.
+ * Lists are concatenated.
+ */
 export function mergeFeatures(parts: readonly IngressFeatures[]): IngressFeatures {
   return parts.reduce(
     (all, part) => ({
@@ -188,7 +194,10 @@ function both<T>(some: readonly T[] = [], more: readonly T[] = []): readonly T[]
   return [...some, ...more];
 }
 
-/** No policy applies to the requests of a canary or to passed-through TLS, so a requirement keeps both from serving. */
+/**
+ * Disables `canary` and `ssl-passthrough` on an Ingress with `required-policies`, because no policy applies to their
+ * traffic.
+ */
 export function withoutUncheckedTraffic(features: IngressFeatures): IngressFeatures {
   const { requiredPolicies, canary, passesTls = false } = features;
   if (!requiredPolicies || (!canary && !passesTls)) return features;

@@ -25,7 +25,7 @@ type Headers = HttpRouteFilter['responseHeaderModifier'];
 function joinedHeaders(a: Headers, b: Headers): Headers {
   if (!a || !b) return a ?? b;
   const { set = [], add = [] } = a;
-  // A filter removes last, so a header that `b` sets must not stay in the list.
+  // A filter applies `remove` after `set`, so a header that `b` sets must be dropped from the removals of `a`.
   const remove = (a.remove ?? []).filter(
     (name) => !b.set?.some((one) => one.name.toLowerCase() === name.toLowerCase()),
   );

@@ -28,7 +28,13 @@ export function configMapKeysOf({ metadata }: Ingress): readonly string[] {
   });
 }
 
-/** Reads the annotations of an Ingress. Those of ingress-nginx are applied only if `supportsNginx`. */
+/**
+ * Reads the annotations of an Ingress. Those of ingress-nginx are applied only if `supportsNginx`.
+ *
+ * @example
+ * // in:  nginx.ingress.kubernetes.io/whitelist-source-range: 10.0.0.0/8
+ * // out: { traffic: { ipACL: { match: 'ordered', allow: ['10.0.0.0/8'] } } }, beside the defaults of ingress-nginx
+ */
 export function readFeatures(
   ingress: Ingress,
   supportsNginx: boolean,

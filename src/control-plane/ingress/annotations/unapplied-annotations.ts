@@ -20,7 +20,10 @@ import type { Services } from '../tracked-objects.js';
 import type { AnnotationProblem } from './annotation-reader.js';
 import type { IngressFeatures } from './ingress-features.js';
 
-/** Leaves out what the owner has acknowledged, and an old annotation of ingress-nginx whose successor is applied. */
+/**
+ * Lists the annotations of other controllers, except those that the owner has acknowledged, and deprecated ones of
+ * ingress-nginx whose replacement is applied.
+ */
 export function unappliedAnnotations(
   object: KubernetesObject,
   supportsNginx: boolean,
@@ -32,7 +35,10 @@ export function unappliedAnnotations(
   );
 }
 
-/** A restriction is superseded only by a successor that restricts too. */
+/**
+ * Whether a deprecated annotation has a replacement on this Ingress. For one that restricts access, the replacement
+ * must restrict access too.
+ */
 function isSuperseded(key: string, value: string, annotations: Readonly<Record<string, string>>): boolean {
   const successor = key.startsWith(OLD_NGINX_PREFIX) ? annotations[`nginx.${key}`] : undefined;
   if (successor === undefined) return false;
@@ -76,7 +82,10 @@ export function mayBeReadByNginx(key: string, value = ''): boolean {
   return key.startsWith(OLD_NGINX_PREFIX) && isNamedLikeNginxGuard(key, value);
 }
 
-/** What ingress-nginx ignores has never protected an Ingress of its class, so it only causes a warning. */
+/**
+ * An access annotation that ingress-nginx ignores has never protected an Ingress of its class, so it only causes a
+ * warning.
+ */
 function withoutInertGuards({ ingress, features }: ServedIngress): IngressFeatures {
   const { foreignGuards = [], problems = [] } = features;
   const inert = foreignGuards.filter(
@@ -104,8 +113,9 @@ export function isInNginxClass({
 }
 
 /**
- * Decides by the class which access annotations close an Ingress. In a class of ingress-nginx, only those do that it
- * may have read. Elsewhere the former controller is unknown, so those of the Ingress's Services count too.
+ * Decides which access annotations of other controllers make an Ingress fail closed. In a class of ingress-nginx, these
+ * are only the annotations that ingress-nginx may have read. In other classes, the former controller is unknown, so the
+ * annotations of the Ingress's Services count too.
  */
 export function withForeignRestrictions<
   Member extends IngressClaim & ServedIngress & { readonly supportsNginx: boolean },
@@ -132,7 +142,10 @@ export function withForeignRestrictions<
   });
 }
 
-/** Each access annotation as a policy on the routes of its Ingress, which then fail closed like those of other gateways. */
+/**
+ * Represents each such annotation as a foreign policy on the routes of its Ingress, so that they fail closed as they do
+ * for the policies of other gateways.
+ */
 export function annotationPolicies(
   ingresses: readonly ServedIngress[],
   implied: Iterable<KubernetesObject>,

@@ -6,8 +6,8 @@ const DEFAULT_ANNOTATION = 'ingressclass.kubernetes.io/is-default-class';
 export const USUAL_CLASS = 'nginx';
 
 /**
- * The IngressClasses that Ingresses name and that are not there: an application's own files have none. By default each counts as
- * one of ingress-nginx.
+ * Adds the IngressClasses that Ingresses refer to but the input lacks, as an application's own manifests usually do. By
+ * default, each counts as a class of ingress-nginx.
  */
 export function withMissingClasses(
   cluster: ClusterSnapshot,

@@ -1,6 +1,10 @@
 /**
- * Converts Ingresses to Gateway API objects that can be applied: the implied objects that serve them anyway, under
- * valid names.
+ * Converts Ingresses to Gateway API objects that can be applied. These are the implied objects that already serve the
+ * Ingresses, under valid names.
+ *
+ * @example
+ * // in:  Ingress shop/web with a rule for a.test and limit-rps
+ * // out: a Gateway, HTTPRoute shop/web, and a TricksterTrafficPolicy that targets that route
  */
 import { chunksOf } from '../../../shared/util/collections/collections.js';
 import { isRecord } from '../../../shared/util/is-record.js';
@@ -73,7 +77,7 @@ function issuersFor(
 }
 
 export interface Migration {
-  /** In the order in which to apply them. */
+  /** The objects, in the order in which to apply them. */
   readonly objects: readonly PlainObject[];
   /** The converted Ingresses, with their findings. */
   readonly served: readonly MigratedIngress[];
@@ -94,7 +98,7 @@ export interface MigratedIngress {
   /** Its HTTPRoutes among the objects. */
   readonly routes: readonly PlainObject[];
   readonly findings: readonly Finding[];
-  /** How serving it as it is differs from ingress-nginx, where no Event says so. */
+  /** The differences from ingress-nginx that the unconverted Ingress has, and that no Event reports. */
   readonly differences: readonly Finding[];
 }
 
@@ -117,7 +121,7 @@ export interface MigrationSettings
 /** The limit of the API for `targetRefs`. */
 const MAX_TARGETS = 16;
 
-/** These kinds come from several Ingresses, whose labels differ. */
+/** Objects of these kinds get no labels, because they come from several Ingresses whose labels differ. */
 const SHARED: readonly string[] = ['Gateway', 'ListenerSet'];
 
 const FIRST: readonly Kind[] = ['Gateway', 'ListenerSet', 'HTTPRoute'];
@@ -214,7 +218,7 @@ function retarget(
   );
 }
 
-/** Only an implied policy may say which annotation has closed it. */
+/** Removes `closedBy`, a field that only implied policies may have. */
 function withoutClosedBy(spec: object): object {
   if (!('ipACL' in spec) || !isRecord(spec.ipACL)) return spec;
   return {

@@ -3,7 +3,10 @@ import type { HttpRoute } from '../../apis/gateway/index.js';
 import type { IngressFeatures } from '../annotations/ingress-features.js';
 import type { Finding } from './finding.js';
 
-/** Mobile apps have other origins, such as `capacitor://localhost`, and WebDAV has more methods. */
+/**
+ * What the API server accepts in a CORS filter. Annotations can have more: origins of mobile apps, such as
+ * `capacitor://localhost`, and the methods of WebDAV.
+ */
 const ORIGIN = /^(\*$|https?:\/\/)/;
 const METHODS: ReadonlySet<string> = new Set([...HTTP_METHODS, '*']);
 

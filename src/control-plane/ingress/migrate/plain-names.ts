@@ -2,7 +2,7 @@ import { GATEWAY_NAMESPACE, isImplied } from '../../apis/ingress/implied-names.j
 import type { KubernetesObject } from '../../apis/meta.js';
 import { isRecord } from '../../../shared/util/is-record.js';
 
-/** Where the objects go that belong to no application. */
+/** The destination of the shared objects, such as the Gateway, which belong to no application. */
 export interface Destination {
   readonly gatewayClass: string;
   readonly gatewayNamespace: string;
@@ -36,7 +36,7 @@ export class PlainNames {
 
   /** Rewrites the references to implied objects in a value. */
   rename(value: unknown): unknown {
-    // Names of copied Secrets also stand in options.
+    // The names of copied Secrets also occur in TLS options.
     if (typeof value === 'string') return /^ingress:[\w.:-]+$/.test(value) ? plain(value) : value;
     if (Array.isArray(value)) return value.map((item: unknown) => this.rename(item));
     if (!isRecord(value)) return value;

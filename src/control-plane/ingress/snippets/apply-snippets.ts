@@ -28,8 +28,12 @@ import { toCachePolicy, withoutIdleCacheDirectives } from './cache-directives.js
 type NginxSpec = NonNullable<NonNullable<IngressFeatures['traffic']>['nginx']>;
 
 /**
- * Translates the snippets of one Ingress, with the server snippets of its hosts. What standard filters and policy fields
- * can express goes there. The rest goes to `spec.nginx` of its policy.
+ * Translates the snippets of one Ingress, with the server snippets of its hosts. Directives become standard filters and
+ * policy fields where possible. The rest goes to `spec.nginx` of the Ingress's policy.
+ *
+ * @example
+ * // in:  allow 10.0.0.0/8; deny all;                out: an ipACL
+ * // in:  if ($arg_debug) { return 403; }            out: a snippet in spec.nginx
  */
 export function applySnippets(
   member: ServedIngress,
@@ -46,7 +50,7 @@ export function applySnippets(
   const { cache, problem } = toCachePolicy(snippets, compiled);
   const filters = staticFiltersOf(snippets, compiled);
   const nginx = { ...features.traffic?.nginx, ...toSpec(filters ? { ...snippets, location: [] } : snippets) };
-  // The default header is set after the program has run, so it would undo the snippet.
+  // The default HSTS header is set after the snippet has run, so it would overwrite the snippet's own.
   const setsHsts =
     HSTS.test(JSON.stringify({ ...nginx, serverSnippets: undefined })) ||
     snippets.servers.some(({ source }) => factsOf(source).setsHsts);
@@ -164,11 +168,11 @@ function toSpec({ maps, servers, location, auth }: Snippets): NginxSpec {
   };
 }
 
-/** Each Ingress reports only so many directives of the others, however many Ingresses the host has. */
+/** The most problems that an Ingress reports about the server snippets of other Ingresses on its host. */
 const MAX_FOREIGN_PROBLEMS = 3;
 
 interface ProblemIndex {
-  /** By the text of a top-level directive. Several Ingresses can have the same one. */
+  /** The problems, keyed by the text of their top-level directive, which several Ingresses can share. */
   readonly byText: ReadonlyMap<string, readonly SnippetProblem[]>;
   readonly ofHost: readonly (readonly [text: string, problem: SnippetProblem])[];
 }

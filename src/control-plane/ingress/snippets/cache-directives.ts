@@ -16,7 +16,10 @@ type Cache = NonNullable<IngressFeatures['cache']>;
 /** nginx keeps an unused entry for 10 minutes by default, so it can serve one stale for that long. */
 const STALE_FOR = '10m';
 
-/** The cache directives that decide whether there is a policy, and the last one that can conflict with another. */
+/**
+ * Finds the cache directives that decide whether a policy is needed, and the last directive that can conflict with
+ * another.
+ */
 function cacheUseOf(directives: readonly Directive[]) {
   const all = allDirectives(directives).filter(isCacheDirective);
   return {

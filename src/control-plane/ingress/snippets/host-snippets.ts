@@ -27,7 +27,7 @@ interface SharedHost {
   readonly rootOwner: ServedIngress | undefined;
 }
 
-/** Returns the same source for the same text. */
+/** Compiles server snippets, and returns the same object for the same text. */
 type SourceOf = (directives: readonly Directive[]) => ServerSource;
 
 /** Applies snippets. A `server-snippet` covers its whole host, or a path of another Ingress would be a way around it. */
@@ -153,8 +153,8 @@ const NOT_FOUND: Directive = {
 };
 
 /**
- * A program runs after routing has chosen its Ingress, so of all paths of the host only its own can be the best match.
- * Listing the others too would make the cost of a host quadratic.
+ * The paths that a snippet program compares with its locations. It runs after routing has chosen its Ingress, so only
+ * that Ingress's paths can be the best match. Listing all paths of the host would make its cost quadratic.
  */
 function routedPathsOf(member: ServedIngress, host: IngressHost, shared?: SharedHost): readonly string[] {
   const competing = shared?.competing;

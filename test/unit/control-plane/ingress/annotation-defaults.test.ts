@@ -199,7 +199,7 @@ describe('an omitted ingress-nginx annotation', () => {
     expect([...values, buffers({})]).to.deep.equal([true, false, false]);
   });
 
-  it("yields to the retries of the Service's policy", () => {
+  it("lets the retry settings of the Service's policy apply", () => {
     const spec = { targetRefs: [{ kind: 'Service', name: 'app' }], backends: { retry: { attempts: 5 } } };
     const objects = [...OTHERS, ingress('site', {}), trafficPolicyManifest('shop/retries', spec)];
     const rules = new TranslatedManifests(objects).translation.configuration.routes.flatMap(
@@ -210,7 +210,7 @@ describe('an omitted ingress-nginx annotation', () => {
     ).to.deep.equal([5]);
   });
 
-  it('is compared for every annotation of the reference that has a default', () => {
+  it('is tested here for every documented annotation that has a default', () => {
     const reference = readFileSync('docs/reference/ingress-nginx-annotations.md', 'utf8');
     const tables = reference.slice(reference.indexOf('## Routing'), reference.indexOf('## The ConfigMap'));
     const cells = [...tables.matchAll(/^\| (`[a-z0-9…-]+`[^|]*)\|/gm)].map(([, cell]) => cell).join();

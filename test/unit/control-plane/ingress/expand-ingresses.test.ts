@@ -8,7 +8,7 @@ import { CONTROLLER_NAME, testSettings } from '../../../support/translation/sett
 const OPTIONS = { controllerName: CONTROLLER_NAME, regexProblem: () => undefined };
 
 describe('IngressExpander', () => {
-  it('makes nothing anew for a Service that no Ingress refers to, and follows one that it does', () => {
+  it('reuses its result when an unreferenced Service changes, and updates it when a referenced one does', () => {
     const service = (name: string, port: number) =>
       objectFrom(k8s.service(`shop/${name}`, [{ name: 'http', port }]));
     const web = service('web', 80);
@@ -32,7 +32,7 @@ describe('IngressExpander', () => {
     expect(route?.spec.rules[0]?.backendRefs?.[0]?.port).to.equal(81);
   });
 
-  it('honours annotations of ingress-nginx of a class that old manifests name and nobody has made', () => {
+  it('applies ingress-nginx annotations for a class from the legacy annotation that has no IngressClass', () => {
     const { ingress } = testSettings();
     const cluster = clusterFrom([
       objectFrom(

@@ -49,13 +49,13 @@ function costOf(count: number, extra = '') {
 }
 
 describe('a host whose Ingresses have different server snippets', () => {
-  it('costs twice as much for twice as many Ingresses', () => {
+  it('needs patterns and bytes in linear proportion to the number of Ingresses', () => {
     const [small, large] = [costOf(30), costOf(60)];
     for (const cost of ['patterns', 'bytes', 'updateBytes'] as const)
       expect(large[cost] / small[cost], cost).to.be.within(1.5, 2.1);
   });
 
-  it('gets twice as many Events if each of them closes the host', () => {
+  it('gets a number of Events that grows linearly if each snippet closes the host', () => {
     const events = (count: number): number => costOf(count, 'include a;').events;
     expect(events(40) / events(20)).to.be.within(1.5, 2.1);
   });
@@ -68,7 +68,7 @@ describe('a host whose Ingresses have different server snippets', () => {
     );
   });
 
-  it('is printed with the server block in every program', () => {
+  it('has the server block in each snippet program of the printed configuration', () => {
     const controls = [...printedConfiguration(costOf(2).first.configuration).accessControls];
     expect(controls.map(({ type }) => type)).not.to.include('server-snippet');
     const printed = controls.find(({ type }) => type === 'snippets');

@@ -6,11 +6,11 @@ describe('toPathMatch', () => {
   const valueOf = (path: string): string | undefined =>
     toPathMatch({ path, pathType: 'Exact' }, {}, { isRegexHost: false, hasBare: false }).value;
 
-  it('escapes what clients escape', () => {
+  it('percent-encodes characters outside ASCII, as clients do', () => {
     expect(valueOf('/café')).to.equal('/caf%C3%A9');
   });
 
-  it('takes half a character, which files can have, for one that nobody knows', () => {
+  it('encodes a lone surrogate as the replacement character', () => {
     expect(valueOf('/a\ud800')).to.equal('/a%EF%BF%BD');
   });
 });

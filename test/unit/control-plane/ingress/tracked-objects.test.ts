@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { TrackedObjects } from '../../../../src/control-plane/ingress/tracked-objects.js';
 
 describe('TrackedObjects', () => {
-  it('are the same while nothing changes that somebody has requested', () => {
+  it('reports a change only for objects that have been read', () => {
     const objects = new TrackedObjects(
       new Map([
         ['a', 1],

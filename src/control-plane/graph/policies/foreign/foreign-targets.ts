@@ -51,7 +51,10 @@ export function foreignAttachments(
   ): readonly KubernetesObject[] => {
     const index =
       indexes.get(kind) ??
-      Map.groupBy<string, KubernetesObject>(cluster[kind].values(), ({ metadata }) => metadata.namespace ?? '');
+      Map.groupBy<string, KubernetesObject>(
+        cluster[kind].values(),
+        ({ metadata }) => metadata.namespace ?? '',
+      );
     indexes.set(kind, index);
     return index.get(namespace) ?? [];
   };

@@ -37,7 +37,10 @@ export function readAccess(
   };
 }
 
-/** ingress-nginx closes such an Ingress. A chart may also render the empty value for a public one, so the default serves it. */
+/**
+ * Reports an empty allow list. ingress-nginx then denies every request, and so does `nginx_strict`. By default the
+ * Ingress is served, because charts also render the empty value for public ones.
+ */
 function reportEmptyAllowList(annotations: AnnotationReader, { settings }: ReadingContext): void {
   const isGuard = settings.nginxStrict === true;
   for (const name of ['allowlist-source-range', 'whitelist-source-range'])
@@ -49,7 +52,10 @@ function reportEmptyAllowList(annotations: AnnotationReader, { settings }: Readi
       );
 }
 
-/** With `satisfy: any`, only an allow list can stand in for credentials. Not being denied is not enough. */
+/**
+ * With `satisfy: any`, only an address in an allow list can replace credentials. An address that is merely not denied
+ * cannot.
+ */
 function isRequestedWith(satisfy: 'all' | 'any', { allow }: NonNullable<Spec['ipACL']>): boolean {
   return satisfy === 'all' || allow !== undefined;
 }

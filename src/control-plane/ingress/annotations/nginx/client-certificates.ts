@@ -14,7 +14,7 @@ const HEADERS = {
 };
 
 /** No certificate is requested, but clients still must not supply the headers that backends trust. */
-const UNASKED: IngressFeatures = {
+const NO_CERTIFICATE_REQUESTED: IngressFeatures = {
   filters: [
     {
       type: 'RequestHeaderModifier',
@@ -41,7 +41,7 @@ export function readClientCertificates(
   const isFaulty = commonName !== undefined && fault !== undefined;
   if (isFaulty) annotations.refuse('auth-tls-match-cn', fault, { isGuard: isWanted });
   if (!isWanted) return {};
-  if (mode === 'off' && !isFaulty) return UNASKED;
+  if (mode === 'off' && !isFaulty) return NO_CERTIFICATE_REQUESTED;
   const name = readSecretName(annotations, 'auth-tls-secret', context);
   if (name === undefined || isFaulty) return { clientCertificate: {} };
   const authentication = {
@@ -59,7 +59,7 @@ function faultOf(commonName: string | undefined, mode: string): string | undefin
 
 function requirementOf(mode: string, commonName: string | undefined): ClientCertificateRequirement {
   return {
-    // A name can match only if there is a certificate.
+    // `auth-tls-match-cn` makes the certificate mandatory, because a name cannot match without one.
     required: mode === 'on' || commonName !== undefined,
     refuseInvalid: mode !== 'optional_no_ca',
     unverifiedStatus: 400,

@@ -44,7 +44,10 @@ function readAuthUrl(annotations: AnnotationReader, context: ReadingContext): Au
   return undefined;
 }
 
-/** The path up to the first variable, and the whole target if there is one. */
+/**
+ * Splits a URL's path and query. `path` is the text before the first variable, and `target` is the whole text if it has
+ * a variable.
+ */
 function splitTarget(text: string): { readonly path: string; readonly target?: string } {
   const [literal = ''] = text.split('$', 1);
   const path = literal.startsWith('/') ? literal : `/${literal}`;
@@ -213,7 +216,9 @@ function readSignIn(
   return undefined;
 }
 
-/** ingress-nginx adds its parameter even if another one has the URL of the request. */
+/**
+ * Appends the return URL parameter. ingress-nginx does so even if another parameter already has the URL of the request.
+ */
 function withReturnUrl(url: string, parameter = 'rd'): string {
   const isImplied =
     !/\{(path|url)\}/.test(url) || url.split(/[?&]/).some((pair) => pair.startsWith(`${parameter}=`));
@@ -257,7 +262,7 @@ function partOf(variable: string): string | undefined {
   return variable === 'request_method' ? 'method' : requestKeyOf(variable);
 }
 
-/** Such as `200 202 10m, 401 5m`. */
+/** Parses `auth-cache-duration`, such as `200 202 10m, 401 5m`. */
 function readDurations(annotations: AnnotationReader): Cache['durations'] | 'unread' {
   const parts = annotations.list('auth-cache-duration')?.map((part) => {
     const [, statuses = '', duration = ''] = /^((?:[2-4]\d\d\s+)+)(\d+[smh])$/.exec(part) ?? [];

@@ -14,7 +14,10 @@ type WafSpec = NonNullable<TricksterTrafficPolicy['spec']['waf']>;
 const SNIPPET = 'modsecurity-snippet';
 /** The files that the image of ingress-nginx has. */
 const RECOMMENDED_FILE = '/etc/nginx/modsecurity/modsecurity.conf';
-/** Users mount rules of their own in the same directory, and those must not be dropped silently. */
+/**
+ * Matches only the files of the Core Rule Set. Users mount their own rules in the same directory, and those must not be
+ * dropped silently.
+ */
 const CORE_RULE_SET =
   /^\/etc\/nginx\/owasp-modsecurity-crs\/(?:nginx-modsecurity|crs-setup|rules\/(?:(?:REQUEST-|RESPONSE-)?\*|(?:REQUEST|RESPONSE)-(?!900|999)9\d\d[A-Z\d.-]+))\.conf$/;
 /** The rules of the recommended file that select the parsers for XML and JSON. */
@@ -156,7 +159,8 @@ function toSpec(settings: Settings, written: string): WafSpec {
     ...(rules !== '' && { rules }),
     ...bodySpec(withLimits(settings)),
     ...(blocksByRule && { failOpen: false }),
-    // As in nginx. Snippets often restrict access by the client's path.
+    // As in nginx, the rules also see cache hits and the client's path, because snippets often restrict access by that
+    // path.
     inspectCacheHits: true,
     beforeRewrite: true,
   };

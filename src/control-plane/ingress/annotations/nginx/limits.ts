@@ -87,8 +87,8 @@ export function readLimits(annotations: AnnotationReader): IngressFeatures {
 }
 
 /**
- * nginx allows a burst of `rate * burst` requests on top of the current one. The window is the time that the rate
- * needs to earn them.
+ * Converts nginx's leaky bucket to a limit with a window. nginx allows a burst of `rate * burst` requests on top of the
+ * current one. The window is the time in which the bucket refills at that rate.
  */
 export function bucketLimit(
   rate: number,

@@ -45,7 +45,8 @@ function toService(
   change: Change,
 ): IngressFeatures {
   const backendRef = { group: '', kind: 'Service', ...service };
-  // The standard filter mirrors the backend's path and headers. Another namespace has granted only that filter, though.
+  // Prefer the policy's `mirror`, which copies the client's path and headers. For a Service of another namespace, use
+  // the RequestMirror filter where possible, because existing ReferenceGrants allow only routes.
   return !('namespace' in service) || Object.keys(change).length > 0
     ? { mirror: { backendRef, ...change } }
     : { filters: [{ type: 'RequestMirror', requestMirror: { backendRef } }] };

@@ -31,7 +31,8 @@ function readAppRoot(annotations: AnnotationReader): IngressFeatures {
   }
   if (!/\$[{\w]/.test(appRoot)) return { appRoot };
   const directives = [toDirective('rewrite', '^/$', `$scheme://$http_host${appRoot}?`, 'redirect')];
-  // The rule for `appRoot` leads `/` to the snippet, and redirects to the literal text if a variable is unknown.
+  // The rule for `appRoot` is needed even with a snippet: it routes `/` to the snippet, and redirects to the literal
+  // text if a variable is unknown.
   return {
     appRoot,
     snippets: [{ context: 'location', origin: annotations.originOf('app-root'), directives }],

@@ -6,7 +6,10 @@ import type { ReadingContext } from '../dialect.js';
 const GUARD = { isGuard: true } as const;
 const REFERENCE = /^(?:([a-z0-9-]{1,63})\/)?([a-z0-9][a-z0-9.-]{0,252})$/;
 
-/** The name under which the namespace of the Ingress has the Secret that an annotation refers to. */
+/**
+ * The name by which a policy refers to the Secret of an annotation. For a Secret of another namespace, that is the name
+ * of its copy.
+ */
 export function readSecretName(
   annotations: AnnotationReader,
   annotation: string,

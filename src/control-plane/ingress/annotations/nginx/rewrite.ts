@@ -116,7 +116,10 @@ export function readRewrite(
 /** In `https://new.test$1`, the group begins the path. A rewriter adds the slash if the group has none. */
 const GROUP_AFTER_HOST = /^https?:\/\/[^/?$]*\w\$\d/;
 
-/** Whether only groups vary, and none of them can be part of a host. A rewriter would escape the `#` of a fragment. */
+/**
+ * Whether a rewriter can express the target: its only variables are capture groups, none of which can be part of a
+ * host, and a URL has no fragment, whose `#` a rewriter would escape.
+ */
 function isPlainTarget(target: string, prefix = ''): boolean {
   return (
     !OTHER_VARIABLE.test(`${target} ${prefix}`) &&
@@ -125,7 +128,10 @@ function isPlainTarget(target: string, prefix = ''): boolean {
   );
 }
 
-/** In nginx the annotation follows the snippet, so a `break` there skips it. A further `if` would undo the settings of one there. */
+/**
+ * Whether the configuration snippet has a directive. In nginx, the annotation's `rewrite` follows the snippet, so a
+ * `break` in the snippet skips it, and an added `if` would undo the settings of the snippet's own `if`.
+ */
 /** Whether `rewrite-target` or a snippet may change the path. */
 export function mayRewrite(annotations: AnnotationReader): boolean {
   return (
@@ -187,7 +193,10 @@ function withFixedHost(path: string, target: string): readonly [pattern: string,
   return [`${path.slice(0, start)}/?${path.slice(start)}`, target.replace('$', '/$$')];
 }
 
-/** Unmatched paths are rewritten too. That must not catch `/` of `app-root`, or a path that a snippet has rewritten. */
+/**
+ * With `nginx_strict`, `rewrite-target` also applies to unmatched paths, except to `/` under `app-root` and to paths
+ * that a snippet has rewritten.
+ */
 function unmatchedRewrite(
   annotations: AnnotationReader,
   target: string,

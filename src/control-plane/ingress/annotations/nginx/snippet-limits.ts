@@ -20,13 +20,14 @@ const ANNOTATIONS = { limit_req: ['limit-rps', 'limit-rpm'], limit_conn: ['limit
 
 export interface SnippetLimits {
   readonly rateLimits: readonly RateLimit[];
-  /** The snippets without the directives that these limits stand for. */
+  /** The snippets, without the directives that have become these limits. */
   readonly parts: readonly SnippetPart[];
 }
 
 /**
- * `http` has the zones. A `server-snippet` annotation covers other Ingresses too, so its limits stay in the snippet. A
- * limit of the ConfigMap that cannot be applied is reported and skipped, because it would close every host.
+ * Converts the limits of snippets, with the zones that `http` defines. The limits of a `server-snippet` annotation stay
+ * in the snippet, because it covers other Ingresses too. A limit of the ConfigMap that cannot be applied is reported
+ * and skipped, because it would close every host.
  */
 export function readSnippetLimits(
   parts: readonly SnippetPart[],

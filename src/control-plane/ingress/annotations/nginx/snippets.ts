@@ -13,7 +13,7 @@ import { readSnippetLimits } from './snippet-limits.js';
 
 /** In `http-snippet`, these only define something that other directives can refer to. */
 const DEFINITIONS = /^(geoip2?|upstream|types|(lua|init)_\w+)$/;
-/** Every location of ingress-nginx has its own, so that of `http-snippet` never runs. */
+/** ingress-nginx sets this directive in every location, so the one in `http-snippet` never runs. */
 const REPLACED = /^rewrite_by_lua(_block|_file)?$/;
 const VARIABLE_DEFINITIONS = /^(map|geo|split_clients)$/;
 
@@ -84,7 +84,7 @@ export function readSnippet(
   if ('directives' in parsed) return [{ context, origin, directives: parsed.directives }];
   const isGuard = context === 'auth' || (name !== 'http-snippet' && protectsSomething(text));
   annotations.report({ ...origin, type: 'invalid', message: `has a syntax error: ${parsed.error}`, isGuard });
-  // The other Ingresses of the host must not become a way around it.
+  // A broken server snippet closes the whole host, so that the host's other Ingresses cannot bypass it.
   return isGuard && context === 'server'
     ? [{ context, origin, directives: [toDirective('return', '503')] }]
     : [];

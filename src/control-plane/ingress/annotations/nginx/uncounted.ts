@@ -23,7 +23,10 @@ const GUARDS: ReadonlyMap<string, (value: string) => boolean> = new Map([
   ['whitelist-source-range', isRestricted],
 ]);
 
-/** Annotations of ingress-nginx are not applied on other classes. That must not give anyone access or an identity. */
+/**
+ * Reports the ingress-nginx annotations of an Ingress in another class, where they are not applied. If ignoring one
+ * could open access or let a client forge an identity, the Ingress fails closed.
+ */
 export function uncountedAnnotations(
   { metadata: { annotations = {} } }: Ingress,
   prefix: string,

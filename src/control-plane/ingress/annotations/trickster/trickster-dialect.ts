@@ -10,7 +10,7 @@ export const TRICKSTER_DIALECT: Dialect = {
     readCaching,
     readPaths,
     readRequiredPolicies,
-    // The graph reads these from the implied routes.
+    // These annotations need no translation: the graph reads them from the implied routes.
     (annotations) => {
       annotations.ignore('acme-solver-namespaces');
       annotations.ignore('ignore-policies');

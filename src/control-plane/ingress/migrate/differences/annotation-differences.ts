@@ -6,7 +6,7 @@ import { annotationOf, type Difference, differs } from './difference.js';
 
 interface Rule {
   readonly annotation: string;
-  /** Called only if the Ingress has the annotation. */
+  /** Whether the difference applies. It is called only if the Ingress has the annotation. */
   readonly applies: (value: string, member: ClaimedIngress, services: Services) => boolean;
   readonly message: string;
 }

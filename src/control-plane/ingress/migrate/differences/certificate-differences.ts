@@ -79,7 +79,7 @@ export class CertificateDifferences {
     ours: string,
   ): readonly Difference[] {
     const own = this.#inNginx(standsFor);
-    // An Event reports one host in two namespaces, and a copy of the Secret would not help.
+    // Skip a host that is in two namespaces: an Event already reports it, and copying the Secret would not help.
     if (own && namespaceOf(own.member) !== namespaceOf(member)) return [];
     const source = this.#sourceOf(host, own);
     const theirs = source?.secret ?? this.#default;

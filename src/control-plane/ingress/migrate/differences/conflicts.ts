@@ -8,7 +8,7 @@ import { annotationOf, type Difference, differs, type IngressesByHost } from './
 
 interface SharedSetting {
   readonly what: string;
-  /** Undefined if the Ingress leaves the decision to the others. */
+  /** Returns the Ingress's value of the setting, or undefined if it sets none. */
   readonly read: (member: ClaimedIngress) => unknown;
   readonly outcome: string;
 }
@@ -113,7 +113,7 @@ function pathsOn(host: string, { hosts }: ClaimedIngress): ClaimedIngress['hosts
   return hosts.find((one) => one.host === host)?.paths ?? [];
 }
 
-/** On such a host, the location `/` is a regular expression too, and hides some others. */
+/** On a host with regular expressions, the location `/` is one too, and hides some other locations. */
 function ofRegexHost(host: string, members: readonly ClaimedIngress[]): readonly Difference[] {
   if (!members.some((one) => pathsOn(host, one).some(({ path }) => wantsRegex(path, one.features.paths))))
     return [];

@@ -14,7 +14,7 @@ export function differs(member: ClaimedIngress, what: string, message: string): 
   return { member, what, message, effect: 'different' };
 }
 
-/** `''` if the Ingress does not have it. */
+/** Returns the value of an ingress-nginx annotation, or `''` if the Ingress does not have it. */
 export function annotationOf({ ingress }: ClaimedIngress, name: string): string {
   return ingress.metadata.annotations?.[NGINX_DIALECT.prefix + name]?.trim() ?? '';
 }

@@ -65,7 +65,9 @@ function byHost(members: readonly ClaimedIngress[]): IngressesByHost {
   );
 }
 
-/** No object shows whether ingress-nginx has the flag, so the report says which case it assumes. */
+/**
+ * No object shows whether ingress-nginx runs with `--enable-ssl-passthrough`, so the report says which case it assumes.
+ */
 function ofPassthrough(
   member: ClaimedIngress,
   { allowsPassthrough }: IngressSettings,
