@@ -10,7 +10,13 @@ import { readSecretName } from './references.js';
 
 type Spec = TricksterTrafficPolicy['spec'];
 
-/** Address lists, authentication, and `satisfy`, which says whether one of them is enough. */
+/**
+ * Address lists, authentication, and `satisfy`, which says whether one of them is enough.
+ *
+ * @example
+ * // in:  auth-type: basic, auth-secret: users
+ * // out: traffic.authentication.basic: { usersFrom: { name: 'users' } }
+ */
 export function readAccess(
   annotations: AnnotationReader,
   ingress: Ingress,

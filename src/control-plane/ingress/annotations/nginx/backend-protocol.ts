@@ -8,7 +8,13 @@ import { readTlsOptions } from './handshakes.js';
 import { readConfigMapData, readSecretName } from './references.js';
 import { mayRewrite } from './rewrite.js';
 
-/** `backend-protocol`, with `proxy-ssl-…` and `fastcgi-…` for the protocols that use them. */
+/**
+ * `backend-protocol`, with `proxy-ssl-…` and `fastcgi-…` for the protocols that use them.
+ *
+ * @example
+ * // in:  backend-protocol: GRPC
+ * // out: traffic.backends.protocol: 'http2'
+ */
 export function readBackendProtocol(
   annotations: AnnotationReader,
   _ingress: Ingress,

@@ -8,7 +8,13 @@ type SessionCookie = NonNullable<NonNullable<TricksterTrafficPolicy['spec']['bac
 const TOKEN = /^[A-Za-z0-9!#$%&'*+.^_|~-]+$/;
 const SAME_SITES = ['None', 'Lax', 'Strict'] as const;
 
-/** `affinity: cookie` and the attributes of its cookie. */
+/**
+ * `affinity: cookie` and the attributes of its cookie.
+ *
+ * @example
+ * // in:  affinity: cookie
+ * // out: cache: { sticky: 'cookie', stickyKey: 'INGRESSCOOKIE' }
+ */
 export function readAffinity(annotations: AnnotationReader): IngressFeatures {
   const isOn = annotations.oneOf('affinity', ['cookie']) !== undefined;
   // A client stays on its endpoint until that endpoint is gone.
@@ -53,7 +59,13 @@ function readAttributes(annotations: AnnotationReader): SessionCookie {
 
 type Balancing = NonNullable<NonNullable<TricksterTrafficPolicy['spec']['backends']>['balancing']>;
 
-/** `upstream-hash-by`, else `load-balance`; and `service-upstream`. */
+/**
+ * `upstream-hash-by`, else `load-balance`; and `service-upstream`.
+ *
+ * @example
+ * // in:  upstream-hash-by: $request_uri
+ * // out: traffic.backends.balancing: { algorithm: 'hrw', key: 'uri' }
+ */
 export function readBalancing(annotations: AnnotationReader): IngressFeatures {
   const algorithm = annotations.oneOf('load-balance', ['round_robin', 'ewma']);
   const balancing = readHash(annotations) ?? (algorithm === 'ewma' ? { algorithm: 'lt' } : undefined);

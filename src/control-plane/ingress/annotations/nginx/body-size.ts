@@ -7,7 +7,13 @@ import type { IngressFeatures } from '../ingress-features.js';
 const DEFAULT_BYTES = 1024 * 1024;
 const POWERS = { '': 0, k: 1, m: 2, g: 3 } as const;
 
-/** `proxy-body-size`, as an nginx size: `8m` is 8 MiB, and `0` is unlimited. */
+/**
+ * `proxy-body-size`, as an nginx size: `8m` is 8 MiB, and `0` is unlimited.
+ *
+ * @example
+ * // in:  proxy-body-size: 8m
+ * // out: traffic.requestBody.maxSize: '8388608'
+ */
 export function readBodySize(
   annotations: AnnotationReader,
   _ingress: Ingress,

@@ -3,7 +3,13 @@ import type { CanaryFeatures, IngressFeatures } from '../ingress-features.js';
 
 const LEAST_TOTAL = 100;
 
-/** `canary`, and how its requests are selected: by header, then by cookie, then by weight. */
+/**
+ * `canary`, and how its requests are selected: by header, then by cookie, then by weight.
+ *
+ * @example
+ * // in:  canary: "true", canary-weight: "10"
+ * // out: canary: { weight: 10, total: 100 }
+ */
 export function readCanary(annotations: AnnotationReader): IngressFeatures {
   const isOn = annotations.flag('canary') ?? false;
   const weight = annotations.integer('canary-weight') ?? 0;

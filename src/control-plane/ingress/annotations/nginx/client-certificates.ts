@@ -26,7 +26,13 @@ const NO_CERTIFICATE_REQUESTED: IngressFeatures = {
   ],
 };
 
-/** `auth-tls-…`. These annotations apply to hosts, not to paths. */
+/**
+ * `auth-tls-…`. These annotations apply to hosts, not to paths.
+ *
+ * @example
+ * // in:  auth-tls-secret: shop/ca
+ * // out: clientCertificate.authentication: { required: true, caFrom: { kind: 'Secret', name: 'ca' }, … }
+ */
 export function readClientCertificates(
   annotations: AnnotationReader,
   _ingress: Ingress,

@@ -1,7 +1,13 @@
 import type { AnnotationReader } from '../annotation-reader.js';
 import type { IngressFeatures } from '../ingress-features.js';
 
-/** `use-gzip` and `enable-brotli` of the ConfigMap. If both are on, the types and minimum length of gzip apply. */
+/**
+ * `use-gzip` and `enable-brotli` of the ConfigMap. If both are on, the types and minimum length of gzip apply.
+ *
+ * @example
+ * // in:  use-gzip: "true"
+ * // out: traffic.compression: { codings: ['gzip'], minSize: '256' }
+ */
 export function readCompression(annotations: AnnotationReader): IngressFeatures {
   const isGzip = annotations.flag('use-gzip') === true;
   const isBrotli = annotations.flag('enable-brotli') === true;

@@ -34,7 +34,14 @@ interface Settings {
   noFilesLimit?: number;
 }
 
-/** The ModSecurity annotations and ConfigMap keys. As in ingress-nginx, rules only detect unless a snippet says otherwise. */
+/**
+ * The ModSecurity annotations and ConfigMap keys. As in ingress-nginx, rules only detect unless a snippet says
+ * otherwise.
+ *
+ * @example
+ * // in:  enable-modsecurity: "true", enable-owasp-core-rules: "true"
+ * // out: traffic.waf: { mode: 'detect', inspectCacheHits: true, beforeRewrite: true }
+ */
 export function readFirewall(annotations: AnnotationReader): IngressFeatures {
   // Every finding is logged with the request's X-Request-ID.
   annotations.ignore('modsecurity-transaction-id', 'enable-owasp-modsecurity-crs');

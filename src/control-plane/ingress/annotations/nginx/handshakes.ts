@@ -10,7 +10,13 @@ import { isCipherList } from '../../../../shared/formats/tls/tls-parameters.js';
 import type { AnnotationReader } from '../annotation-reader.js';
 import type { IngressFeatures } from '../ingress-features.js';
 
-/** `ssl-ciphers`, `ssl-prefer-server-ciphers`, and `ssl-protocols` of the ConfigMap. */
+/**
+ * `ssl-ciphers`, `ssl-prefer-server-ciphers`, and `ssl-protocols` of the ConfigMap.
+ *
+ * @example
+ * // in:  ssl-ciphers: HIGH
+ * // out: tlsOptions: { 'trickstercache.org/ciphers': 'HIGH' }
+ */
 export function readHandshakes(annotations: AnnotationReader): IngressFeatures {
   const tlsOptions = {
     ...readTlsOptions(annotations, 'ssl'),

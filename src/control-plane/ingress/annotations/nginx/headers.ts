@@ -9,7 +9,13 @@ import { readConfigMapData } from './references.js';
 
 const BLOCKED_HEADERS = { 'block-user-agents': 'User-Agent', 'block-referers': 'Referer' };
 
-/** `block-user-agents` and `block-referers` of the ConfigMap. */
+/**
+ * `block-user-agents` and `block-referers` of the ConfigMap.
+ *
+ * @example
+ * // in:  block-user-agents: curl
+ * // out: traffic.denyHeaders: [{ name: 'User-Agent', patterns: ['(?i:curl)'] }]
+ */
 export function readBlockedHeaders(annotations: AnnotationReader): IngressFeatures {
   const denyHeaders = Object.entries(BLOCKED_HEADERS).flatMap(([setting, name]) => {
     const keys = (annotations.setting(setting) ?? '').split(',').filter((key) => key.trim() !== '');
@@ -35,7 +41,13 @@ const MAX_AGE = 1_728_000;
 const ORIGIN = /^([a-z]+:\/\/(\*\.)?[A-Za-z0-9.-]+(:\d+)?|\*|null)$/;
 const CORS_NAME = /^[A-Za-z0-9_-]+$|^\*$/;
 
-/** `enable-cors` and `cors-…`. */
+/**
+ * `enable-cors` and `cors-…`.
+ *
+ * @example
+ * // in:  enable-cors: "true"
+ * // out: filters: [{ type: 'CORS', cors: { allowOrigins: ['*'], allowCredentials: false, … } }]
+ */
 export function readCors(annotations: AnnotationReader): IngressFeatures {
   const isOn = annotations.flag('enable-cors') ?? false;
   const origins = readOrigins(annotations);
@@ -87,7 +99,13 @@ const NAME = /^[A-Za-z0-9_-]+$/;
 const VALUE = /^[\t\u0020-\u007e]+$/;
 const HOST = /^[A-Za-z0-9.:_${}-]+$/;
 
-/** `custom-headers` for responses, and `upstream-vhost` for requests. */
+/**
+ * `custom-headers` for responses, and `upstream-vhost` for requests.
+ *
+ * @example
+ * // in:  upstream-vhost: b.test
+ * // out: filters: a RequestHeaderModifier that sets Host to b.test
+ */
 export function readHeaders(
   annotations: AnnotationReader,
   _ingress: Ingress,

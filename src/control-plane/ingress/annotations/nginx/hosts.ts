@@ -5,7 +5,13 @@ import type { HostAlias, IngressFeatures } from '../ingress-features.js';
 
 const NAME = /^(\*\.)?[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/;
 
-/** `server-alias` and `from-to-www-redirect`. */
+/**
+ * `server-alias` and `from-to-www-redirect`.
+ *
+ * @example
+ * // in:  server-alias: b.test
+ * // out: aliases: [{ host: 'b.test' }]
+ */
 export function readHosts(annotations: AnnotationReader): IngressFeatures {
   const names = annotations.list('server-alias') ?? [];
   const aliases = names.flatMap((name) => toAlias(name) ?? []);
@@ -45,7 +51,13 @@ function literalDomainOf(pattern: string): string {
   return labels.slice(labels.findLastIndex((label) => !/^[a-z0-9-]+$/.test(label)) + 1).join('.');
 }
 
-/** `default-backend`, which stands in for Services without endpoints, and `custom-http-errors`. */
+/**
+ * `default-backend`, which stands in for Services without endpoints, and `custom-http-errors`.
+ *
+ * @example
+ * // in:  default-backend: pages
+ * // out: errorService: { key: 'shop/pages', statuses: ['unavailable'], replacesBackends: true }
+ */
 export function readDefaultBackend(
   annotations: AnnotationReader,
   _ingress: Ingress,

@@ -59,7 +59,13 @@ const UNAVAILABLE = 503;
 const SECOND_MS = 1000;
 const MINUTE_MS = 60 * SECOND_MS;
 
-/** `limit-connections`, `limit-rps`, `limit-rpm`, `global-rate-limit` and `limit-rate`. */
+/**
+ * `limit-connections`, `limit-rps`, `limit-rpm`, `global-rate-limit` and `limit-rate`.
+ *
+ * @example
+ * // in:  limit-connections: "10"
+ * // out: traffic.rateLimits: [{ connections: 10, status: 503 }]
+ */
 export function readLimits(annotations: AnnotationReader): IngressFeatures {
   const connections = annotations.integer('limit-connections', GUARD) ?? 0;
   const perSecond = annotations.integer('limit-rps', GUARD) ?? 0;

@@ -10,7 +10,13 @@ const SERVICE = /^([a-z0-9-]+)\.([a-z0-9-]+)\.svc(?:\.cluster\.local)?\.?$/;
 
 type Change = Pick<NonNullable<IngressFeatures['mirror']>, 'host' | 'withoutBody'>;
 
-/** `mirror-target`, `mirror-host` and `mirror-request-body`. The responses of the mirror are discarded. */
+/**
+ * `mirror-target`, `mirror-host` and `mirror-request-body`. The responses of the mirror are discarded.
+ *
+ * @example
+ * // in:  mirror-target: https://copy.test$request_uri
+ * // out: mirror: { url: 'https://copy.test' }
+ */
 export function readMirror(annotations: AnnotationReader, ingress: Ingress): IngressFeatures {
   const withoutBody = annotations.oneOf('mirror-request-body', ['on', 'off']) === 'off';
   const host = annotations.matching('mirror-host', {

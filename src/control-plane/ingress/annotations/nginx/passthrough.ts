@@ -27,7 +27,13 @@ const PLAIN_ONLY = 'applies only to plain HTTP, because ssl-passthrough hands TL
 export const PASSTHROUGH_FIX =
   'If ingress-nginx has no --enable-ssl-passthrough, set kubernetes.ingress.ssl_passthrough: false';
 
-/** `ssl-passthrough`. The gateway cannot read the requests of a connection that it passes through. */
+/**
+ * `ssl-passthrough`. The gateway cannot read the requests of a connection that it passes through.
+ *
+ * @example
+ * // in:  ssl-passthrough: "true"
+ * // out: passesTls: true
+ */
 export function readTlsPassthrough(
   annotations: AnnotationReader,
   _ingress: Ingress,

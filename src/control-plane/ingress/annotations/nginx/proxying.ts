@@ -10,7 +10,13 @@ export const NGINX_BACKEND_DEFAULTS = { retry: { attempts: DEFAULT_TRIES - 1 }, 
 
 const WORDS = new Set(['error', 'timeout', 'invalid_header', 'non_idempotent', 'off']);
 
-/** `proxy-next-upstream` and its limits: when a request is retried, on another endpoint if there is one. */
+/**
+ * `proxy-next-upstream` and its limits: when a request is retried, on another endpoint if there is one.
+ *
+ * @example
+ * // in:  proxy-next-upstream-tries: "2"
+ * // out: traffic.backends.retry: { attempts: 1 }
+ */
 export function readNextUpstream(annotations: AnnotationReader): IngressFeatures {
   const tries = annotations.integer('proxy-next-upstream-tries');
   const words = readConditions(annotations);
@@ -47,7 +53,13 @@ function readConditions(annotations: AnnotationReader): readonly string[] | unde
   return undefined;
 }
 
-/** `proxy-connect-timeout`, `proxy-send-timeout` and `proxy-read-timeout`, in seconds without a unit. */
+/**
+ * `proxy-connect-timeout`, `proxy-send-timeout` and `proxy-read-timeout`, in seconds without a unit.
+ *
+ * @example
+ * // in:  proxy-connect-timeout: "5"
+ * // out: traffic.backends.connectTimeout: '5s'
+ */
 export function readTimeouts(annotations: AnnotationReader): IngressFeatures {
   const connect = annotations.integer('proxy-connect-timeout', { min: 1 });
   const read = annotations.integer('proxy-read-timeout');
@@ -63,8 +75,11 @@ export function readTimeouts(annotations: AnnotationReader): IngressFeatures {
 }
 
 /**
- * `connection-proxy-header` and `proxy-http-version`. Both are used for backends that serve one request per
- * connection.
+ * `connection-proxy-header` and `proxy-http-version`. Both are used for backends that serve one request per connection.
+ *
+ * @example
+ * // in:  proxy-http-version: "1.0"
+ * // out: traffic.backends.keepAlive: false
  */
 export function readKeepAlive(annotations: AnnotationReader): IngressFeatures {
   const connection = annotations.text('connection-proxy-header')?.toLowerCase();
@@ -75,7 +90,13 @@ export function readKeepAlive(annotations: AnnotationReader): IngressFeatures {
   return closes && !isGrpc ? { traffic: { backends: { keepAlive: false } } } : {};
 }
 
-/** `proxy-request-buffering`. Unlike in ingress-nginx, it is off by default. */
+/**
+ * `proxy-request-buffering`. Unlike in ingress-nginx, it is off by default.
+ *
+ * @example
+ * // in:  proxy-request-buffering: "on"
+ * // out: buffersRequests: true
+ */
 export function readRequestBuffering(annotations: AnnotationReader): IngressFeatures {
   return annotations.text('proxy-request-buffering')?.toLowerCase() === 'on' ? { buffersRequests: true } : {};
 }

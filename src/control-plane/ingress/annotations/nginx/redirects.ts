@@ -9,7 +9,13 @@ import type { ReadingContext } from '../dialect.js';
 
 export const REDIRECT_CODES = [301, 302, 303, 307, 308] as const;
 
-/** `temporal-redirect`, `permanent-redirect` and `app-root`. The temporal redirect wins over the permanent one. */
+/**
+ * `temporal-redirect`, `permanent-redirect` and `app-root`. The temporal redirect wins over the permanent one.
+ *
+ * @example
+ * // in:  app-root: /app
+ * // out: appRoot: '/app'
+ */
 export function readRedirects(annotations: AnnotationReader): IngressFeatures {
   const temporal = redirectOf(annotations, 'temporal-redirect', 302);
   const permanent = redirectOf(annotations, 'permanent-redirect', 301);
@@ -83,7 +89,13 @@ export function withoutQuery(path: string): string {
   return `${target}?${fragment}`;
 }
 
-/** `ssl-redirect`, which is on by default, and `force-ssl-redirect`. */
+/**
+ * `ssl-redirect`, which is on by default, and `force-ssl-redirect`.
+ *
+ * @example
+ * // in:  force-ssl-redirect: "true"
+ * // out: httpsRedirect: { statusCode: 308, always: true, exceptPaths: [] }
+ */
 export function readHttpsRedirect(
   annotations: AnnotationReader,
   ingress: Ingress,

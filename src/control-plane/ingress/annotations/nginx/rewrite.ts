@@ -20,7 +20,14 @@ const DIRECTIVES: Readonly<Record<string, string>> = {
   'proxy-redirect-from': 'proxy_redirect',
 };
 
-/** `proxy-cookie-domain`, `proxy-cookie-path`, `proxy-redirect-from` and `-to`. Only patterns and variables need a snippet. */
+/**
+ * `proxy-cookie-domain`, `proxy-cookie-path`, `proxy-redirect-from` and `-to`. Only patterns and variables need a
+ * snippet.
+ *
+ * @example
+ * // in:  proxy-cookie-domain: a.test b.test
+ * // out: traffic.responseRewriter: [{ part: 'cookieDomain', from: 'a.test', to: 'b.test' }]
+ */
 export function readLocationRewrites(annotations: AnnotationReader): IngressFeatures {
   const all = [
     ...cookieChange(annotations, 'proxy-cookie-domain', 'cookieDomain'),
@@ -79,7 +86,13 @@ function redirectChange(annotations: AnnotationReader): readonly Rewrite[] {
 /** Any variable but the groups `$1` to `$9`. */
 const OTHER_VARIABLE = /\$(?![0-9])/;
 
-/** `rewrite-target` with `x-forwarded-prefix`, and `use-regex`. */
+/**
+ * `rewrite-target` with `x-forwarded-prefix`, and `use-regex`.
+ *
+ * @example
+ * // in:  rewrite-target: /$1
+ * // out: paths: { areRegex: false, target: '/$1' }, requestRewriter: [['path', 'expand', '/$1']]
+ */
 export function readRewrite(
   annotations: AnnotationReader,
   ingress: Ingress,

@@ -3,7 +3,13 @@ import { type AnnotationReader, readFlag } from '../annotation-reader.js';
 import type { ReadingContext } from '../dialect.js';
 import type { IngressFeatures } from '../ingress-features.js';
 
-/** `enable-access-log`, `enable-opentelemetry` and `opentelemetry-trust-incoming-span`. */
+/**
+ * `enable-access-log`, `enable-opentelemetry` and `opentelemetry-trust-incoming-span`.
+ *
+ * @example
+ * // in:  enable-access-log: "false"
+ * // out: traffic.telemetry.accessLog: false
+ */
 export function readTelemetry(
   annotations: AnnotationReader,
   _ingress: Ingress,

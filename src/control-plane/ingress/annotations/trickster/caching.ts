@@ -41,6 +41,10 @@ const NAMES: Readonly<Partial<Record<string, keyof KnownNames>>> = {
 /**
  * Annotations that set TricksterCachePolicy fields. Each is validated alone, so an invalid one does not affect the
  * others.
+ *
+ * @example
+ * // in:  max-ttl: 10m
+ * // out: cache: { maxTTL: '10m' }
  */
 export function readCaching(
   annotations: AnnotationReader,
