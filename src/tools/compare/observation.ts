@@ -175,6 +175,6 @@ function deliveryFields(headers: ProbeResponse['headers'], body = ''): Observati
       .split(/[\s,]+/)
       .sort()
       .join(', '),
-    ...(body.length >= MIN_COMPRESSED_BYTES && { compression: isCompressed ? 'on' : 'off' }),
+    ...(isCompressed && body.length >= MIN_COMPRESSED_BYTES && { compression: 'on' }),
   };
 }

@@ -127,7 +127,7 @@ describe('trickster-gateway compare', () => {
     const [different, same] = await Promise.all([run(after), run(before.replace('127.0.0.1', 'localhost'))]);
     expect(different.stdout.split('\n').slice(0, 3)).to.deep.equal([
       'FAILS    GET ws://a.test/  101 -> 200',
-      'DIFFERS  GET http://a.test/  compression: on -> off',
+      'DIFFERS  GET http://a.test/  compression: on -> none',
       'DIFFERS  GET http://a.test/ from https://app.test  access-control-allow-origin: https://app.test -> none',
     ]);
     expect([different.stderr, same.stderr]).to.deep.equal([

@@ -70,7 +70,7 @@ describe('the rule of compare', () => {
       'OPENED 302 http://a.test -> 302 http://a.test',
     ],
     ['the same sign-on', redirect('/oauth2/start?rd=%2Fx'), redirect('/oauth2/start?rd=/x')],
-    ['lost compression', coded('gzip'), { body: PAGE }, 'DIFFERS compression: on -> off'],
+    ['lost compression', coded('gzip'), { body: PAGE }, 'DIFFERS compression: on -> none'],
     ['another coding', coded('gzip'), coded('br')],
     ['the compression of a short body', coded('gzip', 'a'), { body: 'a' }],
     [
