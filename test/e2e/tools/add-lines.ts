@@ -45,8 +45,8 @@ function add(name: string, added: readonly Mapping[]): void {
 }
 
 const block = readFileSync(0, 'utf8');
-const named = /^# ~\/my-gateway\/(\S+)/.exec(block)?.[1];
-if (named !== undefined) add(named, documentsOf(block));
+const [, named, key] = /^# ~\/my-gateway\/([\w.-]+)(?:, under (\w+))?/.exec(block) ?? [];
+if (named !== undefined) add(named, documentsOf(key === undefined ? block : `${key}:\n${block}`));
 else if (!block.startsWith('# configuration file')) throw new Error(`the block names no file:\n${block}`);
 else if (existsSync(join(folder, 'kustomization.yaml'))) add('trickster-gateway.yaml', documentsOf(block));
 else add('values.yaml', [{ config: documentsOf(block)[0] }]);
