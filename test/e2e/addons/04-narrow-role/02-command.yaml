@@ -7,10 +7,15 @@ commands:
   - run: request http://any/members --host site.$CASE.test --at every --status 401
     retry: true
   - run: |
-      cd "$REPOSITORY"
-      ! node_modules/.bin/node dist/src/main.js validate --cluster --config config/overlays/narrow-role/trickster-gateway.yaml
+      new-folder
+      printed docs/guides/narrow-role.md 'Read Secrets only in some namespaces' yaml | add-lines
+      ! eval "$(printed docs/guides/narrow-role.md 'Read Secrets only in some namespaces')"
     expect: ['Secret \S+/users .*kubernetes.secret_namespaces']
-  - run: kubectl apply -k "$REPOSITORY/config/overlays/narrow-role" && rolled-out
+  - run: |
+      printed docs/guides/narrow-role.md 'Read Secrets only in some namespaces' yaml 2 | add-lines
+      printed docs/guides/narrow-role.md 'Read Secrets only in some namespaces' yaml 3 | add-lines
+      eval "$(printed docs/getting-started/install.md 'Apply a change')"
+      rolled-out
     timeout: 200
   - run: |
       can() { kubectl auth can-i "$@" --as system:serviceaccount:trickster-gateway:trickster-gateway || true; }

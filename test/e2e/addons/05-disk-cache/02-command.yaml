@@ -1,10 +1,11 @@
 # Comes last, because it replaces the Deployment with a StatefulSet.
 commands:
-  # The switch as the manual describes it.
   - run: |
-      kubectl apply -k "$REPOSITORY/config/overlays/disk-cache"
-      kubectl -n trickster-gateway rollout status statefulset/trickster-gateway --timeout=100s
-      kubectl -n trickster-gateway delete deployment trickster-gateway --cascade=foreground
+      new-folder
+      printed docs/guides/persistent-cache.md 'Mount a volume' yaml | add-lines
+      printed docs/guides/persistent-cache.md 'Mount a volume' yaml 2 | add-lines
+      eval "$(printed docs/getting-started/install.md 'Apply a change')"
+      eval "$(printed docs/guides/persistent-cache.md 'Mount a volume' sh 2) --cascade=foreground"
     timeout: 180
   - run: kubectl -n trickster-gateway get persistentvolumeclaims -o name
     expect: [disk-cache-trickster-gateway-0, disk-cache-trickster-gateway-1]
@@ -32,8 +33,8 @@ commands:
     timeout: 90
   - run: request "http://any/page?cc=max-age=3600" --host shop.$CASE.test --at every --response-header 'cache-status=fwd='
   # The API server accepts the chart's variant.
-  - run: >-
-      "$("$REPOSITORY/hack/install-tool.sh" helm3)" template disk "$REPOSITORY/config/chart" --namespace "$NAMESPACE"
-      --set kind=StatefulSet --set diskCache.enabled=true --set diskCache.maxSize=9Gi --set diskCache.claimSize=10Gi
-      --show-only templates/workload.yaml | k create --dry-run=server -f - -o yaml
+  - run: |
+      printed docs/guides/persistent-cache.md 'Mount a volume' yaml 3 |
+        HELM=helm3 helm template disk "$REPOSITORY/config/chart" --namespace "$NAMESPACE" --values - --show-only templates/workload.yaml |
+        k create --dry-run=server -f - -o yaml
     expect: ['kind: StatefulSet', 'volumeClaimTemplates:.*storage: 10Gi']

@@ -3,16 +3,16 @@ commands:
   - run: request "http://any/page?cc=max-age=600" --host shop.$CASE.test --at every --response-header 'x-trickster-result=status=hit'
     retry: true
     timeout: 30
-  - run: kubectl trickster status -n $NAMESPACE
+  - run: eval "$(printed docs/guides/kubectl-plugin.md 'Find problems') -n $NAMESPACE"
     expect: ['ok  HTTPRoute e2e-.*/shop on Gateway edge']
     reject: ['Replica']
-  - run: kubectl trickster explain http://shop.$CASE.test/page
+  - run: eval "$(printed docs/guides/kubectl-plugin.md 'Explain a request' | sed "s/example.com/$CASE.test/")"
     expect: ['TricksterCachePolicy e2e-.*/shop', '\d+ ready']
   - run: kubectl trickster cache --host shop.$CASE.test
     expect: ['In memory: 2 objects']
   - run: |
       while sleep 0.5; do request "http://any/page?cc=max-age=600" --host shop.$CASE.test --at every >/dev/null; done &
-      lines=$(kubectl trickster tail --route $NAMESPACE/shop | head -n 8)
+      lines=$(eval "$(printed docs/guides/kubectl-plugin.md 'Watch requests' | sed "s|shop/storefront|$NAMESPACE/shop|; s/5xx/2xx/")" | head -n 8)
       kill $!
       echo "$lines"
       echo "replicas: $(echo "$lines" | grep -o 'replica=.*' | sort -u | wc -l)"

@@ -2,20 +2,31 @@
 # The label limits each apply to the Services and the Deployment.
 commands:
   - run: |
-      apply() { kubectl kustomize "$1" | kubectl apply "${@:2}" --selector app.kubernetes.io/name=trickster-gateway -f - 2>&1; }
+      cd "$REPOSITORY"
+      new-folder
+      # The pods stay as long as their file does.
+      cp config/manager/trickster-gateway.yaml ~/my-gateway/
+      kubectl() { command kubectl "$@" --selector app.kubernetes.io/name=trickster-gateway 2>&1; }
+      client_side() { eval "$(printed docs/getting-started/install.md 'Apply a change')"; }
+      server_side() { eval "$(printed docs/guides/http3.md 'Expose the UDP port')"; }
+      on() { printed docs/guides/http3.md 'Expose the UDP port' yaml | add-lines; }
+      off() { cp config/template/kustomization.yaml ~/my-gateway/; }
       ports() { service-ports trickster-gateway trickster-gateway http=80/TCP https=443/TCP "$@"; }
-      on=$FIXTURES/http3 off=$REPOSITORY/config/default
-      apply "$off"
-      apply "$on" && exit 1
+      client_side
+      on
+      client_side && exit 1
       ports
-      apply "$on" --server-side
+      server_side
       ports http3=443/UDP
-      apply "$off" --server-side
+      off
+      server_side
       ports
-      apply "$on" --server-side
-      apply "$on"
+      on
+      server_side
+      client_side
       ports http3=443/UDP
-      apply "$off"
+      off
+      client_side
       ports
     timeout: 120
     expect: ['would remove 443/TCP']

@@ -55,7 +55,7 @@ commands:
       [ "$(address first) $(address second)" = "$(cat addresses)" ]
       address own
       [ "$(kubectl get -f service.json -o jsonpath='{.metadata.uid}')" = "$(cat uid)" ]
-      kubectl -n trickster-gateway get configmap trickster-gateway-hostnames -o yaml
+      eval "$(printed docs/guides/backup.md Restore sh 2)"
     reject: [restored]
     retry: true
     timeout: 60

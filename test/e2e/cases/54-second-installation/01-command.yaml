@@ -4,11 +4,11 @@ commands:
       cd "$REPOSITORY"
       kubectl apply -k config/samples
       kubectl -n shop wait --for=condition=Programmed gateway/shop --timeout=60s
-      helm() { "$(hack/install-tool.sh helm4)" "$@" --set replicas=1; }
+      helm() { command helm "$@" --set replicas=1; }
       eval "$(printed docs/guides/capacity.md 'Give a team its own pods')"
       kubectl -n shop-gateway rollout status deployment/shop-trickster-gateway
       kubectl -n shop rollout status deployment/shop
-      eval "$(grep '^kubectl -n shop patch gateway' docs/guides/capacity.md)"
+      eval "$(printed docs/guides/capacity.md 'Give a team its own pods' sh 2)"
     timeout: 180
   # Each serves only its own Gateways, also in a namespace that both watch.
   - run: |
@@ -52,9 +52,9 @@ commands:
     timeout: 20
   - run: |
       cd "$REPOSITORY"
-      eval "$(grep '^kubectl trickster status' docs/guides/capacity.md) --fail-on-problems"
+      eval "$(printed docs/guides/capacity.md 'Give a team its own pods' sh 3) --fail-on-problems"
       kubectl trickster status -n shop --fail-on-problems
   - run: |
-      "$("$REPOSITORY/hack/install-tool.sh" helm4)" uninstall shop --namespace shop-gateway
+      helm uninstall shop --namespace shop-gateway
       kubectl delete namespace shop shop-gateway --wait=false
   - run: stop first

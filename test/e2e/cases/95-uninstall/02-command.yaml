@@ -14,4 +14,6 @@ commands:
     timeout: 30
   - run: request http://any/ --host staff.$CASE.test --at every --status 403
   - run: stop denied
-  - run: kubectl delete -k "$REPOSITORY/config/default" --ignore-not-found --wait=false
+  - run: |
+      new-folder
+      eval "$(printed docs/getting-started/install.md Uninstall) --ignore-not-found --wait=false"

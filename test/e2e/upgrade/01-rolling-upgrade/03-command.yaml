@@ -18,7 +18,7 @@ commands:
       k get gatewayclass,gateways -o yaml | "$NODE" "$REPOSITORY/dist/src/main.js" validate - || echo "exit $?"
     expect: ['refused.*aws-load-balancer-scheme.*trickster-dedicated', 'exit 1']
   # The upgrade would lose nothing, unless a new configuration stopped watching this namespace.
-  - run: '"$NODE" "$REPOSITORY/dist/src/main.js" validate --cluster --strict'
+  - run: eval "$(printed docs/guides/upgrade.md 'Check the cluster') --strict"
     expect: ['8 served objects compared; nothing would stop']
     timeout: 120
   - run: |
@@ -34,9 +34,9 @@ commands:
   - { run: 'load "http://$(address)/" --host admin.test --rate 20 --expect 404', background: hidden }
   - run: for path in /shop /api /admin; do origin-served $path 10; done
     timeout: 90
-  # The upgrade as the manual describes it.
-  - run: kubectl apply -k "$REPOSITORY/config/crd"
-  - run: kubectl apply -k "$REPOSITORY/config/default"
+  - run: |
+      new-folder
+      eval "$(printed docs/guides/upgrade.md Upgrade)"
   - run: rolled-out
     timeout: 220
   - run: kubectl -n trickster-gateway get pods -o jsonpath='{.items[*].spec.containers[*].image}'

@@ -4,13 +4,13 @@ commands:
     retry: true
     timeout: 60
   - run: |
-      mkdir "$STATE/earlier"
-      cp -r "$REPOSITORY"/build/previous-release/{config,crds} "$STATE/earlier"
+      copy-previous-release "$STATE/earlier"
       sed -i 's/ipACL/formerACL/g' "$STATE"/earlier/{crds,config/chart/crds}/trickstertrafficpolicies.*
   - { run: 'load "http://$(address)/" --host staff.$CASE.test --rate 20 --expect 403', background: denied }
   - run: |
-      cp "$REPOSITORY"/crds/* "$STATE/earlier/crds/"
-      kubectl kustomize "$STATE/earlier/config/default" | sed 's/image: trickster-gateway:/image: trickster-gateway-previous:/' | kubectl apply -f -
+      new-folder
+      EARLIER=$STATE/earlier
+      eval "$(printed docs/guides/upgrade.md 'Roll back')"
   - run: |
       for version in helm3 helm4; do
         helm=$("$REPOSITORY/hack/install-tool.sh" $version)
