@@ -1,0 +1,50 @@
+commands:
+  # The comparison shows each setting that the folder lacks. It exits with 1 if there are differences.
+  - run: |
+      . ../walks.sh
+      new-folder
+      eval "$(printed docs/guides/upgrade.md 'See what changes') || [ \$? = 1 ]"
+    expect:
+      [
+        '\n- +parametersRef:',
+        '\n\+ +- secrets\n',
+        '\n- +replicas: 3',
+        '\n- +name: trickster-gateway-\w{10}\n',
+      ]
+    timeout: 120
+  - run: |
+      . ../walks.sh
+      eval "$(printed docs/guides/upgrade.md 'If you have no folder')"
+      printed docs/getting-started/production.md '1. Spread the replicas' yaml | add-lines
+      printed docs/guides/narrow-role.md 'Read Secrets only in some namespaces' yaml 2 | add-lines
+      printed docs/guides/narrow-role.md 'Read Secrets only in some namespaces' yaml 3 | add-lines
+      printed docs/guides/class-controls.md 'Reference them from the class' yaml | add-lines
+      eval "$(printed docs/guides/upgrade.md 'See what changes') || [ \$? = 1 ]"
+    expect: ['\n\+ +image: trickster-gateway:']
+    reject:
+      [
+        '\n- +parametersRef:',
+        '\n\+ +- secrets\n',
+        '\n- +replicas: 3',
+        '\n- +name: trickster-gateway-\w{10}\n',
+      ]
+    timeout: 120
+  - run: |
+      . ../walks.sh
+      eval "$(printed docs/guides/upgrade.md 'Check the cluster')"
+      eval "$(printed docs/guides/upgrade.md Upgrade)"
+      expect_customized trickster-gateway
+    timeout: 300
+  - run: |
+      . ../walks.sh
+      EARLIER=$STATE/earlier
+      eval "$(printed docs/guides/upgrade.md 'Roll back')"
+      expect_customized trickster-gateway-previous
+    timeout: 300
+  # With a folder, an upgrade needs no edit.
+  - run: |
+      . ../walks.sh
+      eval "$(printed docs/guides/upgrade.md 'See what changes') || [ \$? = 1 ]"
+      eval "$(printed docs/guides/upgrade.md Upgrade)"
+      expect_customized trickster-gateway
+    timeout: 300

@@ -1,0 +1,5 @@
+commands:
+  - { run: . ../walks.sh; add_redis, timeout: 300 }
+  - { run: . ../walks.sh; add_disk, timeout: 400 }
+  - { run: . ../walks.sh; restore_record, timeout: 200 }
+  - run: stop traffic
