@@ -1,4 +1,5 @@
 /** `make e2e` and, with the argument `procedures`, `make procedures`: runs each suite in clusters of its own. */
+import { existsSync } from 'node:fs';
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 
@@ -63,9 +64,19 @@ async function runCases(cluster: Cluster, suite: string, cases: readonly Case[])
   return passed === undefined ? ONE_FAILURE : { passed: Number(passed), failed: Number(failed) };
 }
 
+/** Runs the script that provides what a suite or a case needs. Returns false if that is not available. */
+async function prepare(name: string, script: string): Promise<boolean> {
+  const { code, stdout, stderr } = await run([script]);
+  if (code === SKIPPED) console.log(`SKIPPED ${name}: ${stdout.trim()}`);
+  else if (code !== 0) throw new Error(`${script} ended with ${code}\n${stdout}${stderr}`);
+  return code === 0;
+}
+
 async function runInFreshClusters(suite: string, cases: readonly Case[]): Promise<Counts> {
   const counts: Counts[] = [];
   for (const test of cases) {
+    const script = join(test.folder, 'prepare.sh');
+    if (existsSync(script) && !(await prepare(test.name, script))) continue;
     const cluster = await Cluster.start(join(results, `cluster-${test.name}`), print);
     counts.push(await runCases(cluster, suite, [test]).finally(() => cluster.stop()));
   }
@@ -75,13 +86,7 @@ async function runInFreshClusters(suite: string, cases: readonly Case[]): Promis
 async function runSuite({ name, clusters: count, build }: Suite): Promise<Counts> {
   const cases = await readCases(join(repository, 'test', 'e2e', name), process.env['CASES']);
   if (cases.length === 0) return NOTHING;
-  const built = build === undefined ? undefined : await run([join(repository, build)]);
-  if (built?.code === SKIPPED) {
-    console.log(`SKIPPED ${name}: ${built.stdout.trim()}`);
-    return NOTHING;
-  }
-  if (built && built.code !== 0)
-    throw new Error(`${build} ended with ${built.code}\n${built.stdout}${built.stderr}`);
+  if (build !== undefined && !(await prepare(name, join(repository, build)))) return NOTHING;
   if (count === 'fresh') return runInFreshClusters(name, cases);
   const { first, shares, last } = assignCases(cases, count);
   const clusters: Cluster[] = [];
