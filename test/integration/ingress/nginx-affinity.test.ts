@@ -117,6 +117,21 @@ describe('sessions of ingress-nginx', function () {
     }
   });
 
+  it('renew only the cookie that chose the endpoint, if one Service has two', async () => {
+    const tokenOf = async (path: string) => {
+      const { body, headers } = await plain.sendRequest(path);
+      return { body, cookie: String(headers['set-cookie']).replace(/;.*/, '') };
+    };
+    const cart = await tokenOf('/cart');
+    let root = await tokenOf('/');
+    // Round-robin reaches another endpoint with the next request at the latest.
+    if (root.body === cart.body) root = await tokenOf('/');
+    const cookie = `${unverified(cart.cookie)}; ${root.cookie}`;
+    const { body, headers } = await plain.sendRequest('/cart', { headers: { cookie } });
+    expect(body).to.equal(cart.body);
+    expect(String(headers['set-cookie'])).to.contain('Path=/cart');
+  });
+
   it('take neither attributes nor unknown endpoints from a forged token', async () => {
     const [, payload = ''] = /=([^.]*)/.exec(await cookieOf(plain)) ?? [];
     const members = JSON.parse(Buffer.from(payload, 'base64url').toString()) as unknown[];

@@ -27,11 +27,11 @@ interface Cookie {
   readonly key: number;
   /** The backend of this rule that the token names, and its endpoint. */
   readonly choice?: Choice;
-  /** The session of a token that has a choice and a valid signature. Only such a token is renewed. */
+  /** The session of a token that has a choice and a valid signature. Any other token starts a new session. */
   readonly session?: OpenedSession | undefined;
   /** The `Path` of a token. It is only compared, because a client can forge it. */
   readonly path?: string | undefined;
-  /** A token of ingress-nginx, an unverified one for a Service of this rule, or one that this route issued for a Service that it no longer has. */
+  /** A token of ingress-nginx, an unverified one whose endpoint takes no new clients, or one that this route issued for a Service that it no longer has. */
   readonly isObsolete: boolean;
 }
 
@@ -92,15 +92,16 @@ export class SharedCookieAffinity implements Affinity {
     for (const cookie of cookies) fields.add('set-cookie', cookie);
   }
 
-  /** A new token keeps the key, so that the client stays on its endpoints of the other Services. */
+  /** Only the token that chose the endpoint is renewed. A new token keeps the key, so that the client stays on its endpoints of the other Services. */
   #sessionToSet(exchange: StepExchange, served: Session): Session | undefined {
     const { persistence } = this.#options;
     const cookies = this.#cookiesOf(exchange);
     const path = cookiePathOf(persistence, exchange);
-    const own = cookies.find(({ session }) => session);
+    const own = cookies.find(({ choice }) => choice);
     if (!own?.session) {
       const isFree = cookies.every(
-        (cookie) => cookie.isObsolete || (cookie.path !== undefined && cookie.path !== path),
+        (cookie) =>
+          cookie === own || cookie.isObsolete || (cookie.path !== undefined && cookie.path !== path),
       );
       return isFree ? { ...served, shared: { key: cookies[0]?.key ?? randomInt(2 ** 31), path } } : undefined;
     }
@@ -130,7 +131,7 @@ export class SharedCookieAffinity implements Affinity {
     const backend = entries.find((entry) => entry.upstream && backendPortOf(entry.upstream.key) === port);
     if (backend) {
       const choice = session || takesNewClients(backend, endpoint) ? { backend, endpoint } : undefined;
-      return { choice, session, isObsolete: !session };
+      return { choice, session, path: shared?.path, isObsolete: !choice };
     }
     // Another host may still need a cookie that has a Domain.
     const isHostOnly = persistence.cookie?.domain === undefined;
