@@ -74,7 +74,9 @@ roll_back() {
 
 remove_old() {
   if uses_helm; then
-    eval "$(printed docs/migrate/ingress-nginx.md 'Remove ingress-nginx' sh 2)"
+    (cd "$CHARTS" && eval "$(printed docs/migrate/ingress-nginx.md 'Remove ingress-nginx' sh 2)")
+    [ -z "$(kubectl -n ingress-nginx get services,clusterrolebindings -l app.kubernetes.io/name=ingress-nginx -o name)" ]
+    eval "$(printed docs/migrate/ingress-nginx.md 'Remove ingress-nginx' sh 3)"
   else
     eval "$(printed docs/migrate/ingress-nginx.md 'Remove ingress-nginx')"
   fi
