@@ -1,0 +1,20 @@
+# The previous release, with class controls, an edited file, the narrow role and three replicas.
+commands:
+  - run: |
+      . ../walks.sh
+      copy-previous-release "$STATE/earlier"
+      printed docs/guides/class-controls.md 'Define the controls' yaml | add-lines
+      printed docs/guides/class-controls.md 'Reference them from the class' yaml 3 | add-lines
+      printed docs/guides/narrow-role.md 'Read Secrets only in some namespaces' yaml 4 | add-lines
+      kubectl create namespace shop
+      cd "$STATE/earlier"
+      eval "$(printed docs/getting-started/install.md 'Install with Helm') --values ~/my-gateway/values.yaml --set replicas=3"
+      cd "$REPOSITORY"
+      # Later changes must keep the values that their file does not name.
+      rm ~/my-gateway/values.yaml
+      wait_for_rollout
+      create_site
+      expect_customized trickster-gateway-previous
+    timeout: 300
+  - run: in-use "http://$(address)/?cc=no-store" shop.example.com staff.example.com 403 shop
+    background: traffic

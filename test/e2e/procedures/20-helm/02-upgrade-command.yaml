@@ -1,0 +1,17 @@
+commands:
+  - run: |
+      . ../walks.sh
+      eval "$(printed docs/guides/upgrade.md 'Check the cluster')"
+      eval "$(printed docs/guides/upgrade.md Upgrade sh 2)"
+      expect_customized trickster-gateway
+    timeout: 300
+  - run: |
+      . ../walks.sh
+      eval "$(printed docs/guides/upgrade.md 'Roll back' sh 2)"
+      expect_customized trickster-gateway-previous
+    timeout: 300
+  - run: |
+      . ../walks.sh
+      eval "$(printed docs/guides/upgrade.md Upgrade sh 2)"
+      expect_customized trickster-gateway
+    timeout: 300
