@@ -23,7 +23,7 @@ import { type List, joinLists } from '../../shared/util/collections/list.js';
 import type { KnownNames } from './annotations/dialect.js';
 import {
   annotationPolicies,
-  isInNginxClass,
+  wasServedByNginx,
   withForeignRestrictions,
 } from './annotations/unapplied-annotations.js';
 import { withAuthServices } from './auth-services.js';
@@ -190,7 +190,7 @@ export class IngressExpander {
         .flatMap(({ listenerSet, route }) => [listenerSet, route]),
     ];
     const implied = this.#imply(ingresses, shared, { services, secrets, configMaps });
-    const outsideNginx = ingresses.flatMap((one) => (isInNginxClass(one) ? [] : one.ingress));
+    const outsideNginx = ingresses.flatMap((one) => (wasServedByNginx(one) ? [] : one.ingress));
     return {
       tracked: { services, secrets, configMaps },
       ingresses,

@@ -105,11 +105,17 @@ function withoutInertGuards({ ingress, features }: ServedIngress): IngressFeatur
   };
 }
 
-export function isInNginxClass({
-  ingressClass,
-  supportsNginx,
-}: IngressClaim & { readonly supportsNginx: boolean }): boolean {
+type ClassMember = IngressClaim & { readonly supportsNginx: boolean };
+
+function isInNginxClass({ ingressClass, supportsNginx }: ClassMember): boolean {
   return ingressClass ? ingressClass.spec.controller === NGINX_CONTROLLER : supportsNginx;
+}
+
+/** Without an IngressClass, only the name shows that ingress-nginx has served the class. */
+export function wasServedByNginx(member: ClassMember): boolean {
+  const { ingressClass, className } = member;
+  const hasClass = ingressClass !== undefined && !isAssumed(ingressClass);
+  return isInNginxClass(member) && (hasClass || className.includes('nginx'));
 }
 
 /**
@@ -121,15 +127,11 @@ export function withForeignRestrictions<
   Member extends IngressClaim & ServedIngress & { readonly supportsNginx: boolean },
 >(members: readonly Member[], services: Services): readonly Member[] {
   return members.map((member) => {
-    const { ingress, ingressClass, className, features } = member;
-    if (isInNginxClass(member)) {
-      // Without an IngressClass, only the name shows that ingress-nginx has served the class.
-      const wasNginx =
-        (ingressClass !== undefined && !isAssumed(ingressClass)) || className.includes('nginx');
-      return wasNginx && features.foreignGuards
+    const { ingress, features } = member;
+    if (isInNginxClass(member))
+      return wasServedByNginx(member) && features.foreignGuards
         ? { ...member, features: withoutInertGuards(member) }
         : member;
-    }
     const ignored = ignoredPoliciesOf(ingress);
     const ofServices = serviceNamesOf(ingress).flatMap((service) =>
       Object.entries(services.get(`${ingress.metadata.namespace}/${service}`)?.metadata.annotations ?? {})

@@ -1,6 +1,8 @@
 import { expect } from 'chai';
 import { parseAllDocuments } from 'yaml';
 
+import { translateSnapshot } from '../../../../src/app/translation/translate-files.js';
+import { parseOptions } from '../../../../src/options/parse-options.js';
 import { WITHOUT_KONG } from '../../../../src/control-plane/apis/foreign-policy.js';
 import { readFiles } from '../../../../src/control-plane/files/read-files.js';
 import { type Fields, migrate } from '../../../support/app/migrated-site.js';
@@ -124,6 +126,25 @@ describe('an Ingress whose Service names a BackendConfig', () => {
       expect(events.map(({ object }) => object.kind)).to.deep.equal(closed.map(() => 'Ingress'));
       expect((await migrate(ingressOf(site))).text.includes('ExtensionRef')).to.equal(closed.length > 0);
     });
+
+  it("is closed without an IngressClass although ingress-nginx's annotations are enabled", () => {
+    const ingress = k8s.dated(
+      'Ingress',
+      'shop/app',
+      { rules: [k8s.ingressRule('app.test', 'admin')] },
+      { annotations: { 'kubernetes.io/ingress.class': 'gce' } },
+    );
+    const objects = [ingress, ...backendsOf({ service: NAMES_CONFIG, backendConfig: IAP })];
+    const { cluster } = readFiles(['-'], Buffer.from(k8s.yamlOf(objects)));
+    const options = parseOptions(
+      'kubernetes: { ingress_class: gce, ingress: { nginx_annotations: true } }',
+      'test',
+    );
+    const rules = [...translateSnapshot(options, cluster).configuration.routes].flatMap(
+      (route) => route.rules,
+    );
+    expect(rules.map(({ refusal }) => refusal?.reason).join()).to.include('BackendConfig shop/edge');
+  });
 
   it('is served in a class of ingress-nginx, which has ignored it too', () => {
     const site = { service: NAMES_CONFIG, backendConfig: IAP };
