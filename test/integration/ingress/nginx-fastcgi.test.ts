@@ -38,6 +38,11 @@ describeOverProtocols('FastCGI applications behind Ingresses', function (protoco
     '{backend-protocol: FCGI, fastcgi-params-configmap: params, rewrite-target: /index.php}',
     { service: new FixtureService('php') },
   );
+  const adapted = fixture.ingress(
+    'adapted',
+    '{backend-protocol: FCGI, fastcgi-params-configmap: rewritten, rewrite-target: /$1}',
+    { service: new FixtureService('php'), paths: { '/app/(.*)': 'ImplementationSpecific' } },
+  );
   const refreshed: (string | undefined)[] = [];
   const lost = served('lost', 'missing');
   const halfDead = served('half-dead', 'params', 'two-pods');
@@ -76,6 +81,7 @@ describeOverProtocols('FastCGI applications behind Ingresses', function (protoco
         handler: 'proxycache',
         strip: { query: ['utm_*'] },
       }),
+      k8s.configMap('shop/rewritten', { REQUEST_URI: '$uri$is_args$args' }),
       k8s.configMap('shop/params', { SCRIPT_FILENAME: '/www$fastcgi_script_name' }),
     );
     await fixture.start();
@@ -115,6 +121,13 @@ describeOverProtocols('FastCGI applications behind Ingresses', function (protoco
     expect((await sendRequest(fixture.ports, request)).headers.age).to.match(/^[2-9]\d$/);
     await until(() => refreshed.length === 2);
     expect(refreshed).to.deep.equal(['/post?page=2', '/post?page=2']);
+  });
+
+  it('get the rewritten URI if their parameters name it', async () => {
+    for (const uri of ['/x', '/a%3Fb%20c%25?q=1']) {
+      await adapted.sendRequest(`/app${uri}`);
+      expect(latest['REQUEST_URI']).to.equal(uri);
+    }
   });
 
   it('run no script of another folder than the routes saw', async () => {

@@ -108,6 +108,8 @@ function readFastCgi(
 }
 
 function toTemplate(value: string, annotations: AnnotationReader, isRewritten: boolean): string {
+  // This idiom stands for the rewritten URI. It stays encoded, so that a `?` in the path cannot begin the query.
+  if (value === '$uri$is_args$args') return '${REQUEST_URI}';
   return value.replace(/\$\{?(\w+)\}?/g, (text, variable: string) => {
     if (isRewritten && variable === 'request_uri') return '${ORIGINAL_URI}';
     const name = SAME.test(variable) ? variable.toUpperCase() : RENAMED.get(variable);
