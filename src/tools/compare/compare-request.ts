@@ -173,7 +173,7 @@ function openedAccess(olds: Samples, news: Samples): Difference | undefined {
     (one) =>
       isSuccess(one) ||
       (isDenied && one.isLocalRedirect === true) ||
-      (one.status === '401' && !one.isFromProxy && refusals.every(({ status }) => status === '403')) ||
+      (one.status === '401' && refusals.every(({ status }) => status === '403')) ||
       (isMissing(one) && !one.isFromProxy && !refusals.some(isMissing)),
   );
   return after && { level: 'opened', fields: ['status'], before, after };

@@ -3,14 +3,8 @@ import type { PathMatch } from '../../shared/ir/http.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import { pathProbes } from '../diff/probes.js';
 import type { NamedSite } from './named-sites.js';
-import { formatRequest, type ProbeRequest } from './requests.js';
-import { MADE_UP, safeSamplesOf } from './safe-samples.js';
-
-export interface DerivedRequests {
-  readonly requests: readonly ProbeRequest[];
-  /** By host, the patterns that have no request. */
-  readonly skipped: ReadonlyMap<string, readonly string[]>;
-}
+import { formatRequest, type ProbeRequest, type RequestList } from './requests.js';
+import { hasMoreSamples, MADE_UP, safeSamplesOf } from './safe-samples.js';
 
 const MAX_ORIGINS = 16;
 
@@ -19,16 +13,14 @@ const MAX_ORIGINS = 16;
  * an unknown origin, and a preflight and a GET from each named origin. The translation adds what annotations imply, such
  * as aliases. The manifests add the routes that the translation rejects or leaves to another controller.
  */
-export function deriveRequests(
-  named: readonly NamedSite[],
-  configuration: ProxyConfiguration,
-): DerivedRequests {
+export function deriveRequests(named: readonly NamedSite[], configuration: ProxyConfiguration): RequestList {
   const hostOf = ({ hostname }: NamedSite): string => hostname.replace('*', 'other') || 'other.invalid';
+  const namedByHost = Map.groupBy(named, hostOf);
   const requests = [...Map.groupBy([...translatedSites(configuration), ...named], hostOf)].flatMap(
-    ([host, sites]) => requestsFor(host, sites),
+    ([host, sites]) => requestsFor(host, sites, namedByHost.get(host) ?? sites),
   );
   const skipped = Array.from(
-    Map.groupBy(named, hostOf),
+    namedByHost,
     ([host, sites]) => [host, [...new Set(sites.flatMap(skippedPatterns))]] as const,
   );
   return {
@@ -37,7 +29,12 @@ export function deriveRequests(
   };
 }
 
-function requestsFor(host: string, sites: readonly NamedSite[]): readonly ProbeRequest[] {
+/** @param named those of `sites` whose paths get a handshake */
+function requestsFor(
+  host: string,
+  sites: readonly NamedSite[],
+  named: readonly NamedSite[],
+): readonly ProbeRequest[] {
   const probes = pathProbes(
     sites.flatMap(({ paths }) => paths).map((path) => ({ path, headers: [], queryParams: [] })),
     safeSamplesOf,
@@ -59,7 +56,8 @@ function requestsFor(host: string, sites: readonly NamedSite[]): readonly ProbeR
       ...crossOrigin.flatMap(({ path, origin }) =>
         (['OPTIONS', 'GET'] as const).map((method) => ({ method, url: at(path), origin })),
       ),
-      ...paths
+      ...named
+        .flatMap(({ paths: own }) => own.flatMap(examplesOf))
         .filter((path) => !MADE_UP.test(path))
         .map((path) => ({ method: 'GET' as const, url: at(path), isHandshake: true as const })),
     ];
@@ -71,7 +69,9 @@ function examplesOf({ type, value }: PathMatch): readonly string[] {
 }
 
 function skippedPatterns({ paths }: NamedSite): readonly string[] {
-  return paths.filter((path) => examplesOf(path).length === 0).map(({ value }) => value);
+  return paths
+    .filter((path) => examplesOf(path).length === 0 || (path.type === 'regex' && hasMoreSamples(path.value)))
+    .map(({ value }) => value);
 }
 
 function* translatedSites({ virtualHosts, routes }: ProxyConfiguration): Generator<NamedSite> {

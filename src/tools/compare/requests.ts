@@ -10,6 +10,31 @@ export interface ProbeRequest {
   readonly origin?: string;
 }
 
+export interface RequestList {
+  readonly requests: readonly ProbeRequest[];
+  /** By host, the patterns for which requests are missing. */
+  readonly skipped: ReadonlyMap<string, readonly string[]>;
+}
+
+/** A comment, so that the list stays readable for other programs. */
+const SKIPPED = '# replace with a URL that exists:';
+
+export function formatList({ requests, skipped }: RequestList): string {
+  const comments = [...skipped].flatMap(([host, patterns]) =>
+    patterns.map((pattern) => `${SKIPPED} ${host} ${pattern.replace(/\p{Cc}/gu, ' ')}\n`),
+  );
+  return [...comments, ...requests.map(formatRequest)].join('');
+}
+
+export function parseList(text: string, file: string): RequestList {
+  const skipped = new Map<string, readonly string[]>();
+  for (const line of text.split('\n').filter((one) => one.startsWith(SKIPPED))) {
+    const [host = '', ...pattern] = line.slice(SKIPPED.length).trim().split(' ');
+    skipped.set(host, [...(skipped.get(host) ?? []), pattern.join(' ')]);
+  }
+  return { requests: parseRequests(text, file), skipped };
+}
+
 /** A handshake has the scheme `ws:` or `wss:`. */
 export function withShownScheme({ isHandshake }: ProbeRequest, url: string): string {
   return isHandshake ? url.replace(/^http/, 'ws') : url;
@@ -21,7 +46,7 @@ export function formatRequest(request: ProbeRequest): string {
 }
 
 /** Reads the lines of `formatRequest`. An error does not quote its line, which may have a secret. */
-export function parseRequests(text: string, file: string): readonly ProbeRequest[] {
+function parseRequests(text: string, file: string): readonly ProbeRequest[] {
   return text.split('\n').flatMap((line, index) => {
     const words = line.match(/\S+/g) ?? ['#'];
     if (words[0].startsWith('#')) return [];

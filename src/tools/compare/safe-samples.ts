@@ -2,7 +2,7 @@
  * The paths of a pattern that `compare` may request. A value in the middle of a path usually identifies an object, and
  * what follows names an action, as in `/users/1/delete`. So only a file extension or a last slash may follow an invented value.
  */
-import { samplesOf } from '../diff/probes.js';
+import { samplesOf, samplesUpTo } from '../diff/probes.js';
 
 /** The end of a path that was made up to reach what lies below a prefix. */
 export const MADE_UP = /other\d*$/;
@@ -12,13 +12,28 @@ const TOKEN = /\\[^dDwWsS]|(\[(?:\\.|[^\\\]])*\]?|\\[dDwWsS]|\.)([*+?]|\{\d+(?:,
 /** Encloses each invented value. No pattern has this character of the private use area. */
 const MARK = '\uE000';
 
+const MAX_SAMPLES = 64;
+
 export function safeSamplesOf(pattern: string): readonly string[] {
-  // The authors of `/v1.0` and `/.well-known` mean a dot.
-  const marked = pattern.replace(/(?<=[\w/])\.(?=\w)/g, '\\.').replace(TOKEN, markInvention);
-  return samplesOf(marked)
-    .filter(isSafe)
-    .map((sample) => sample.replaceAll(MARK, ''))
-    .filter((path) => !path.includes('//'));
+  return (
+    markedSamplesOf(pattern)
+      .slice(0, MAX_SAMPLES)
+      .filter(isSafe)
+      // `/\.` stands for hidden files. As a path of its own, it would mean the directory.
+      .map((sample) => sample.replaceAll(MARK, '').replace(/\/\.$/, '/.other'))
+      .filter((path) => !/\/\/|\/\.\.?(?:\/|$)/.test(path))
+  );
+}
+
+/** Whether some alternatives of a pattern are left out. */
+export function hasMoreSamples(pattern: string): boolean {
+  return markedSamplesOf(pattern).length > MAX_SAMPLES;
+}
+
+function markedSamplesOf(pattern: string): readonly string[] {
+  // The authors of `/v1.0` and `/.well-known` mean a dot, and a star between two slashes means any segment.
+  const meant = pattern.replace(/(?<=[\w/])\.(?=\w)/g, '\\.').replace(/\/\*(?=\/)/g, '/.*');
+  return samplesUpTo(MAX_SAMPLES + 1, meant.replace(TOKEN, markInvention));
 }
 
 function markInvention(token: string, set: string | undefined, quantifier: string | undefined): string {

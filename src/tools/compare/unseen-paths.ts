@@ -3,23 +3,39 @@ import type { Comparison } from './compare-request.js';
 import { MADE_UP } from './safe-samples.js';
 
 /**
- * The paths of one host at and below which no response showed anything. It needs only the URLs, so that it also applies to
- * a list to which the user has added a page below such a path.
+ * The paths of one host that showed nothing. A response counts for its own path, and for the paths above it up to the
+ * nearest that a rule names. This needs only the requests, so it also applies to a list to which the user has added URLs:
+ * a rule's path is one that has a handshake, or a made-up path below it.
  */
 export function unseenPaths(results: readonly Comparison[]): readonly string[] {
   const pathOf = ({ request }: Comparison): string => request.url.pathname.replace(/\/$/, '');
   const gets = results.filter(({ request }) => request.method === 'GET');
-  const requested = new Set(gets.map(pathOf)).add('');
-  const ownerOf = (path: string): string => {
-    const prefix = path.replace(MADE_UP, '');
+  const requested = new Set(gets.map(pathOf));
+  const ownerOf = (one: Comparison): string => {
+    const prefix = pathOf(one).replace(MADE_UP, '');
     if (prefix.endsWith('/')) return prefix.slice(0, -1);
-    return requested.has(prefix) ? prefix : path;
+    return requested.has(prefix) ? prefix : pathOf(one);
   };
-  const shown = gets.filter(({ isInformative }) => isInformative).map((one) => ownerOf(pathOf(one)));
-  const seen = new Set(shown.flatMap(withAncestors));
-  return [...new Set([...requested].map(ownerOf))].filter((path) => path !== '' && !seen.has(path));
-}
-
-function withAncestors(path: string): readonly string[] {
-  return path.split('/').map((_, index, segments) => segments.slice(0, index + 1).join('/'));
+  // A path below the root is made up for every host, so it shows no rule.
+  const isOfRule = (one: Comparison): boolean =>
+    one.request.isHandshake === true || (ownerOf(one) !== pathOf(one) && ownerOf(one) !== '');
+  const named = new Set(gets.filter(isOfRule).map(ownerOf));
+  const upToRule = (path: string): readonly string[] => {
+    const all = path.split('/').map((_, index, segments) => segments.slice(0, index + 1).join('/'));
+    return all.slice(
+      Math.max(
+        0,
+        all.findLastIndex((one) => named.has(one)),
+      ),
+    );
+  };
+  const seen = new Set(
+    gets
+      .filter(({ isInformative }) => isInformative)
+      .map(ownerOf)
+      .flatMap(upToRule),
+  );
+  return [...new Set(gets.map(ownerOf))]
+    .filter((path) => !seen.has(path) && (path !== '' || named.has(path)))
+    .map((path) => path || '/');
 }

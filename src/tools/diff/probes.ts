@@ -21,27 +21,33 @@ const CHARACTERS = 'x1Xa0A-_./bcdefghijklmnopqrstuvwyzBCDEFGHIJKLMNOPQRSTUVWYZ23
  * wrong guess costs a missed example and never a wrong finding.
  */
 export function samplesOf(pattern: string): readonly string[] {
-  return new SampleReader(pattern).alternatives(0);
+  return samplesUpTo(MAX_SAMPLES, pattern);
+}
+
+export function samplesUpTo(limit: number, pattern: string): readonly string[] {
+  return new SampleReader(pattern, limit).alternatives(0);
 }
 
 class SampleReader {
   #rest: string;
+  readonly #limit: number;
 
-  constructor(pattern: string) {
+  constructor(pattern: string, limit: number) {
+    this.#limit = limit;
     this.#rest = pattern;
   }
 
   alternatives(depth: number): readonly string[] {
     const samples = [...this.#sequence(depth)];
     while (this.#take(/^\|/) !== undefined) samples.push(...this.#sequence(depth));
-    return samples.slice(0, MAX_SAMPLES);
+    return samples.slice(0, this.#limit);
   }
 
   #sequence(depth: number): readonly string[] {
     let samples: readonly string[] = [''];
     while (/^[^|)]/.test(this.#rest)) {
       const parts = this.#repeated(this.#atom(depth));
-      samples = parts.flatMap((part) => samples.map((start) => start + part)).slice(0, MAX_SAMPLES);
+      samples = parts.flatMap((part) => samples.map((start) => start + part)).slice(0, this.#limit);
     }
     return samples;
   }

@@ -16,10 +16,10 @@ import { loadOptions } from '../../../options/load-options.js';
 import { messageOf, OperatorError } from '../../../shared/util/errors.js';
 import { Address } from '../../compare/address.js';
 import { compareRequest, type Comparison } from '../../compare/compare-request.js';
-import { type DerivedRequests, deriveRequests } from '../../compare/derive-requests.js';
+import { deriveRequests } from '../../compare/derive-requests.js';
 import { type ForeignObject, namedSites } from '../../compare/named-sites.js';
 import { observe } from '../../compare/observation.js';
-import { formatRequest, parseRequests } from '../../compare/requests.js';
+import { formatList, parseList, type RequestList } from '../../compare/requests.js';
 import { EXIT } from '../exit-codes.js';
 import { count } from '../left-alone.js';
 import { sourcesOf } from '../migrate-gateways-command.js';
@@ -68,9 +68,9 @@ export async function compareCommand(
       'Nothing to compare: the input has no usable Ingress, HTTPRoute, IngressRoute or URL.',
     );
   if (flags.list) {
-    process.stdout.write(flags.output === 'json' ? toJson(requests) : requests.map(formatRequest).join(''));
+    process.stdout.write(flags.output === 'json' ? toJson(requests) : formatList({ requests, skipped }));
     for (const [host, patterns] of skipped)
-      for (const pattern of patterns) warn(`${host}${pattern} needs a real value: add a URL for it`);
+      for (const pattern of patterns) warn(`${host}${pattern} is not covered: add a URL for it`);
     return inputCode;
   }
   // The programs' own handlers exit at once, which would lose the results so far.
@@ -88,7 +88,7 @@ export async function compareCommand(
 
 /** Returns whether a page was seen and nothing differs. Prints the results so far even if it rejects. */
 async function compareAll(
-  { requests, skipped }: DerivedRequests,
+  { requests, skipped }: RequestList,
   addresses: Addresses,
   { output }: CompareFlags,
 ): Promise<boolean> {
@@ -143,13 +143,9 @@ async function readRequests(
   paths: readonly string[],
   { urls, config }: CompareFlags,
   readCluster: () => Promise<ClusterObjects>,
-): Promise<DerivedRequests & { readonly inputCode: number }> {
+): Promise<RequestList & { readonly inputCode: number }> {
   if (urls !== undefined)
-    return {
-      requests: parseRequests(decodeText(await readList(urls)), urls),
-      skipped: new Map(),
-      inputCode: EXIT.fine,
-    };
+    return { ...parseList(decodeText(await readList(urls)), urls), inputCode: EXIT.fine };
   const options = servingControllers(loadOptions(config).options, [NGINX_CONTROLLER]);
   const input = paths.includes(STANDARD_INPUT) ? await buffer(process.stdin) : undefined;
   const files = paths.length > 0 ? readFiles(paths, input) : undefined;

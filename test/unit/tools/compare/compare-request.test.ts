@@ -3,14 +3,17 @@ import fc from 'fast-check';
 
 import { formatReport, reportOf } from '../../../../src/tools/cli/compare/report.js';
 import { compareRequest } from '../../../../src/tools/compare/compare-request.js';
+import { deriveRequests } from '../../../../src/tools/compare/derive-requests.js';
+import { unseenPaths } from '../../../../src/tools/compare/unseen-paths.js';
+import { EMPTY_CONFIGURATION } from '../../../../src/shared/ir/proxy-configuration.js';
 import { observe } from '../../../../src/tools/compare/observation.js';
-import { parseRequests } from '../../../../src/tools/compare/requests.js';
+import { formatRequest, parseList } from '../../../../src/tools/compare/requests.js';
 import type { ProbeResponse } from '../../../../src/tools/compare/send-request.js';
 
 type Server = Partial<ProbeResponse> | ((turn: number) => Partial<ProbeResponse>);
 
 async function compare(before: Server, after: Server, line = 'http://a.test/x/?key=SECRET') {
-  const request = parseRequests(line, 'urls')[0]!;
+  const request = parseList(line, 'urls').requests[0]!;
   const turns = { old: 0, new: 0 };
   return compareRequest(request, (side) => {
     const server = side === 'old' ? before : after;
@@ -68,6 +71,12 @@ describe('the rule of compare', () => {
       redirect('/oauth2/start?rd=%2Fx'),
       redirect('/login?next=/x'),
       'OPENED 302 http://a.test -> 302 http://a.test',
+    ],
+    [
+      "the gateway's login behind a lost address list",
+      { status: 403 },
+      { status: 401, headers: { 'proxy-status': 'a; error=b' } },
+      'OPENED 403 -> 401',
     ],
     ['the same sign-on', redirect('/oauth2/start?rd=%2Fx'), redirect('/oauth2/start?rd=/x')],
     ['lost compression', coded('gzip'), { body: PAGE }, 'DIFFERS compression: on -> none'],
@@ -207,6 +216,26 @@ describe('the rule of compare', () => {
         unseen,
       ]);
     });
+
+  it("lets no rule's page count for another rule, unlike a page that the user has added", async () => {
+    const unseenOf = async (rules: readonly string[], ...pages: readonly string[]) => {
+      const paths = rules.map((value) => ({ type: 'prefix' as const, value }));
+      const { requests } = deriveRequests([{ hostname: 'a.test', paths, origins: [] }], EMPTY_CONFIGURATION);
+      const lines = [...requests.map(formatRequest), ...pages.map((path) => `https://a.test${path}`)];
+      const results = await Promise.all(
+        lines.map((line) => {
+          const server = { status: pages.some((path) => line.trim().endsWith(`.test${path}`)) ? 200 : 404 };
+          return compare(server, server, line);
+        }),
+      );
+      return unseenPaths(results);
+    };
+    expect(await unseenOf(['', '/docs'], '/docs')).to.deep.equal(['/']);
+    expect(await unseenOf(['', '/docs'], '/docs', '/users/7')).to.deep.equal([]);
+    expect(await unseenOf(['/docs'], '/docs')).to.deep.equal([]);
+    expect(await unseenOf(['', '/api', '/api/docs'], '/', '/api/docs')).to.deep.equal(['/api']);
+    expect(await unseenOf(['', '/api', '/api/docs'], '/api/docs', '/api/users')).to.deep.equal(['/']);
+  });
 
   it('calls a host unseen if too few requests fail for a report, and the same after one', async () => {
     const resultOf = async (after: Server) => {

@@ -6,7 +6,7 @@ import { EMPTY_CONFIGURATION } from '../../../../src/shared/ir/proxy-configurati
 import { sourcesOf } from '../../../../src/tools/cli/migrate-gateways-command.js';
 import { deriveRequests } from '../../../../src/tools/compare/derive-requests.js';
 import { namedSites } from '../../../../src/tools/compare/named-sites.js';
-import { formatRequest, parseRequests } from '../../../../src/tools/compare/requests.js';
+import { formatList, formatRequest, parseList } from '../../../../src/tools/compare/requests.js';
 import { safeSamplesOf } from '../../../../src/tools/compare/safe-samples.js';
 import * as k8s from '../../../support/manifests.js';
 
@@ -16,7 +16,11 @@ function derive(...objects: readonly object[]) {
   const sites = namedSites(files.cluster, sourcesOf(files), (message) => warnings.push(message));
   const { requests, skipped } = deriveRequests(sites, EMPTY_CONFIGURATION);
   const text = requests.map(formatRequest).join('');
-  expect(JSON.stringify(parseRequests(text, 'urls'))).to.equal(JSON.stringify(requests));
+  const parsed = parseList(formatList({ requests, skipped }), 'urls');
+  expect([JSON.stringify(parsed.requests), parsed.skipped]).to.deep.equal([
+    JSON.stringify(requests),
+    skipped,
+  ]);
   return { text, lines: text.split('\n'), skipped: Object.fromEntries(skipped), warnings };
 }
 
@@ -37,7 +41,6 @@ const ingressRoute = (...routes: readonly object[]) =>
 describe('the requests of compare', () => {
   it('include a handshake for each named path', () => {
     expect(derive(ingress({}, '/chat')).lines.filter((line) => line.includes('wss:'))).to.deep.equal([
-      'GET wss://a.test/',
       'GET wss://a.test/chat',
     ]);
   });
@@ -110,9 +113,18 @@ describe('the requests of compare', () => {
     expect([text.includes('users'), skipped]).to.deep.equal([false, { 'a.test': [pattern] }]);
   });
 
+  it('cover 64 alternatives of a pattern, and name one that has more', () => {
+    const of = (length: number) =>
+      derive(ingress({}, `/(${Array.from({ length }, (_, at) => `p${at}`).join('|')})`));
+    expect([of(64).lines.includes('GET https://a.test/p63'), of(64).skipped]).to.deep.equal([true, {}]);
+    expect(of(65).skipped).to.have.keys('a.test');
+  });
+
   for (const [pattern, samples] of Object.entries({
     '/users/([0-9]+)(/delete)?': ['/users/1'],
     '/users/(.*)/delete': [],
+    '/users/*/delete': [],
+    '/\\.': ['/.other'],
     '/users/\\d+:delete': [],
     '/users/[^/]+/(.+)': [],
     '/v[0-9]+/?': ['/v1/', '/v1'],
