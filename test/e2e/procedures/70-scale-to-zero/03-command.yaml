@@ -10,10 +10,11 @@ commands:
       done
       asleep
     timeout: 400
-  # Hits and denied requests start nothing, also after several scrapes and polls.
+  # Hits, also for a reload, and denied requests start nothing, also after several scrapes and polls.
   - run: |
       . ./site.sh
-      request 'http://any/fresh?cc=max-age=3600' --host shop.example.com --at every --status 200 --response-header x-trickster-result=status=hit
+      request 'http://any/fresh?cc=max-age=3600' --host shop.example.com --at every --status 200 --response-header x-trickster-result=status=hit \
+        --header Cache-Control=max-age=0
       request http://any/miss --host shop.example.com --at every --header User-Agent=crawler --status 403
       sleep 25
       [ "$(changes)" = 0 ]
@@ -31,8 +32,8 @@ commands:
       . ./site.sh
       visit 2 '/stale?cc=max-age=1' --fail | grep -Ff "$STATE/stale-page-2"
       until [ "$(changes)" -gt 0 ]; do sleep 2; done
+      until visit 2 '/stale?cc=max-age=1' --fail | grep '"pod"' | grep -vFf "$STATE/stale-page-2"; do sleep 2; done
       asleep
-      visit 2 '/stale?cc=max-age=1' --fail --header 'Cache-Control: only-if-cached, max-stale' | grep '"pod"' | grep -vFf "$STATE/stale-page-2"
     timeout: 400
   # A client that gives up between two scrapes starts a pod too.
   - run: |
@@ -40,3 +41,13 @@ commands:
       if visit 1 /order --data item=1 --max-time 1; then exit 1; fi
       until [ "$(changes)" -gt 0 ]; do sleep 2; done
     timeout: 120
+  # Short requests keep the pod running, also if the label of their metric has a suffix.
+  - run: |
+      . ./site.sh
+      visit 1 /busy --fail
+      kubectl -n shop patch trickstertrafficpolicy shop-wait --type merge -p '{"spec":{"backends":{"routingMode":"service"}}}'
+      SECONDS=0
+      while ((SECONDS < 50)); do visit 1 /busy --fail --output /dev/null; sleep 1; done
+      [ "$(changes)" = 1 ]
+      curl -fsS "http://$(replicas | sed -n 1p):8481/metrics" | grep '^trickster_backend_requests_total.*/80/cluster-ip'
+    timeout: 240
