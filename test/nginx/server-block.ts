@@ -76,36 +76,39 @@ function printed(language: string): string {
   return block.text;
 }
 
-/** Checks the section on headers, and the page's advice for two that are not sent by default. */
+/** Checks the section on headers, and the page's advice for changing them. */
 async function observeHeaders(serve: (manifests: string) => Promise<number>): Promise<Result[]> {
   const forged = { 'x-forwarded-for': '192.0.2.1', 'x-real-ip': '192.0.2.1', 'x-forwarded-prefix': '/other' };
   const receivedWith = async (manifests: string): Promise<IncomingHttpHeaders> => {
     const { body } = await sendRequest(await serve(manifests), {
       host: HOST,
       path: '/app/',
-      headers: forged,
+      headers: { ...forged, x_other: '1' },
     });
     return JSON.parse(body) as IncomingHttpHeaders;
   };
-  const [, list = '', advice = ''] = sectionOf(PAGE, 'Default headers').split('\n\n');
-  const [rewriter = ''] = /requestRewriter: [^`]+/.exec(advice) ?? [];
+  const [, list = '', ...advice] = sectionOf(PAGE, 'Default headers').split('\n\n');
+  const settings = advice.join().match(/(?:requestRewriter|nginx): [^`]+/g) ?? [];
   const modifier = `{ type: RequestHeaderModifier, requestHeaderModifier: { set: [{ name: X-Forwarded-Prefix, value: /app }] } }`;
   const usual = await receivedWith(printed('yaml'));
   const added = await receivedWith(
-    `${printed('yaml').replace(/^( +- )type: URLRewrite/m, `$1${modifier}\n$&`)}  ${rewriter}\n`,
+    `${printed('yaml').replace(/^( +- )type: URLRewrite/m, `$1${modifier}\n$&`)}  ${settings.join('\n  ')}\n`,
   );
   return [
     {
       name: PAGE,
       request: 'the default headers',
-      want: Array.from(list.matchAll(/`(.+?)`/g), ([, name = '']) => name.toLowerCase()).toSorted(),
+      want: [
+        ...Array.from(list.matchAll(/`(.+?)`/g), ([, name = '']) => name.toLowerCase()),
+        'x_other',
+      ].toSorted(),
       got: Object.keys(usual).toSorted(),
     },
     {
       name: PAGE,
-      request: 'forged headers',
-      want: ['127.0.0.1', '127.0.0.1', '/app'],
-      got: [usual['x-forwarded-for'], added['x-real-ip'], added['x-forwarded-prefix']],
+      request: "the client's own headers",
+      want: ['127.0.0.1', '127.0.0.1', '/app', undefined],
+      got: [usual['x-forwarded-for'], added['x-real-ip'], added['x-forwarded-prefix'], added['x_other']],
     },
   ];
 }
