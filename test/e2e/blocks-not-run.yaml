@@ -1,0 +1,26 @@
+# The manual's sh blocks with kubectl or helm that no case runs, by page and heading. `Heading #2` is the second block there.
+docs/getting-started/install.md:
+  Install the Gateway API: The test cluster cannot reach GitHub. It installs these CRDs from their Go module.
+docs/guides/advise.md:
+  Observe traffic: It observes for ten minutes, and changes nothing.
+docs/guides/backend-tls.md:
+  Verify: It changes nothing, and needs the reader's own TLS backend.
+docs/guides/capacity.md:
+  Scale with the CPU load: It changes nothing, and needs metrics-server.
+  'Scale with the CPU load #2': It opens an editor.
+docs/guides/filters.md:
+  Check types and test: It needs the reader's own filter and test file.
+docs/guides/kubectl-plugin.md:
+  Install the plugin: It needs krew.
+docs/guides/purge.md:
+  'Purge across namespaces #2': Pods of the test cluster do not have the image's PATH.
+docs/guides/runbook.md:
+  TricksterHighErrorRate: It changes nothing, and runs until it is interrupted. 35-kubectl-plugin runs both commands.
+docs/guides/telemetry-policy.md:
+  Verify: It changes nothing, and needs the reader's own collector.
+docs/guides/validate.md:
+  Validate manifests: It uses no cluster, and needs the reader's own chart.
+docs/guides/xbackend.md:
+  An external host: It changes nothing, and needs a host outside the cluster.
+docs/migrate/other-gateways.md:
+  'Convert Envoy Gateway or Traefik #2': It needs the reader's own gateway. make test-traefik lets the API server check such output.
