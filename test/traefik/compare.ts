@@ -94,7 +94,11 @@ async function compare(config: string): Promise<number> {
       const [before = { status: 0 }, after = { status: 0 }] = [expected.get(one), actual.get(one)];
       if (before.backend === undefined) totals.refused++;
       const isUnusual = constants.UNUSUAL_PATHS.some((path) => one.path.startsWith(path));
-      const needed = explanationOf(before, after, isUnusual);
+      const needed = explanationOf(
+        before,
+        after,
+        isUnusual ? /repeated slashes are forwarded/ : one.repeats ? /matches see repeated/ : undefined,
+      );
       if (typeof needed === 'string' || (needed && !needed.test(lines)))
         return [
           `${needed === 'exposed' ? 'exposed' : 'not reported'}: ${JSON.stringify({ ...one, before, after })}`,
@@ -119,16 +123,16 @@ async function compare(config: string): Promise<number> {
   return failures === 0 ? 0 : 1;
 }
 
-/** Returns what the report must say about a difference. */
+/** Returns what the report must say about a difference. `ofRequest` explains those of an unusual request. */
 function explanationOf(
   before: Outcome,
   after: Outcome,
-  isUnusualPath: boolean,
+  ofRequest: RegExp | undefined,
 ): RegExp | 'exposed' | 'unexplained' | undefined {
   if (JSON.stringify(before) === JSON.stringify(after)) return undefined;
   if (before.backend === undefined && after.backend !== undefined) return 'exposed';
   if (after.status === 0) return 'unexplained';
-  if (isUnusualPath) return /repeated slashes are forwarded/;
+  if (ofRequest) return ofRequest;
   if (after.status === 500)
     return /^CLOSED|without its restrictions|which would see|would run an auth|earlier authentication may set|combines a regular/m;
   if (before.backend !== after.backend) return OTHER_RULE;

@@ -123,7 +123,15 @@ export function generateIngressRouteSites(seed: number, count: number): readonly
         name,
         port,
         objects: routers.flatMap((one, at) => objectsOf(one, at, { name, port })),
-        probes: probesOf([...hosts, `Shop.${name}.test:${String(port)}`]),
+        probes: [
+          ...probesOf([...hosts, `Shop.${name}.test:${String(port)}`]),
+          ...hosts.flatMap((host) =>
+            ['/', '/admin/users', '/api/v1'].flatMap((path) => [
+              { host, path: `${path}?q=x&q=nodebugs`, repeats: true },
+              { host, path, headers: { 'x-role': ['user', 'admin'] }, repeats: true },
+            ]),
+          ),
+        ],
       };
     }),
     tlsSite(FIRST_PORT - 1),

@@ -25,6 +25,8 @@ export interface Site {
 export interface Probe extends TestRequest {
   readonly host: string;
   readonly path: string;
+  /** It repeats a header or a query parameter. */
+  readonly repeats?: boolean;
 }
 
 const forwardAuth = { address: 'http://backend-9.apps.svc.cluster.local/', authResponseHeaders: ['X-User'] };

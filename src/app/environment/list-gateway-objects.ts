@@ -32,6 +32,7 @@ const ofTraefik = (...plurals: readonly string[]): readonly string[] =>
   plurals.flatMap((plural) => [`${plural}.traefik.io`, `${plural}.traefik.containo.us`]);
 
 const MIDDLEWARES = ofTraefik('middlewares');
+const INGRESS_ROUTES = ofTraefik('ingressroutes', 'ingressroutetcps', 'ingressrouteudps');
 
 /** Read only if the cluster has IngressRoutes, whose hosts Traefik's Ingresses may share. */
 const OF_INGRESS_ROUTES = [
@@ -48,32 +49,47 @@ const RESOURCES = [
   'httproutefilters.gateway.envoyproxy.io',
   'envoyproxies.gateway.envoyproxy.io',
   ...MIDDLEWARES,
-  ...ofTraefik('ingressroutes', 'ingressroutetcps', 'ingressrouteudps'),
+  ...INGRESS_ROUTES,
 ];
 
+export interface GatewayObjects {
+  readonly items: readonly JsonObject[];
+  readonly lacksKong: boolean;
+  /** IngressRoutes and the kinds that only they need, as far as they may not be listed. */
+  readonly forbidden: readonly string[];
+}
+
 /**
- * The objects of a cluster that `migrate --gateways` reads. Rejects if an installed kind may not be listed, because its
- * objects could be access policies.
+ * The objects of a cluster that `migrate --gateways` reads. Rejects if a kind that may hold access policies of Gateways is
+ * installed and may not be listed.
  */
 export async function listGatewayObjects(
   location: KubeConfigLocation,
   only?: 'middlewares',
-): Promise<{ readonly items: readonly JsonObject[]; readonly lacksKong: boolean }> {
+): Promise<GatewayObjects> {
   const authentication = new KubeAuthentication(() => loadKubeConfig(location), systemClock);
   const client = new HttpKubeClient(authentication, `trickster-gateway/${productVersion()}`);
   try {
     const lacksKong = !only && (await isKongAbsent(client));
+    const forbidden: string[] = [];
     const lists = await Promise.all([
       ...(only ? [] : [list(client, 'v1', 'Namespace', 'namespaces'), listServices(client, lacksKong)]),
-      listResources(client, only ? MIDDLEWARES : RESOURCES),
+      listResources(client, only ? MIDDLEWARES : RESOURCES, forbidden),
     ]);
     const listed = lists.flat();
     const hasIngressRoutes = listed.some((one) => textAt(one, 'kind')?.startsWith('IngressRoute') === true);
-    const objects = [...listed, ...(hasIngressRoutes ? await listResources(client, OF_INGRESS_ROUTES) : [])];
+    const objects = [
+      ...listed,
+      ...(hasIngressRoutes ? await listResources(client, OF_INGRESS_ROUTES, forbidden) : []),
+    ];
     const configMaps = await Promise.all(
       [...new Set(objects.flatMap(configMapPathsOf))].map((path) => ifFound(client.get(path))),
     );
-    return { items: [...objects, ...configMaps.filter(isJsonObject)], lacksKong };
+    return {
+      items: [...objects, ...configMaps.filter(isJsonObject)],
+      lacksKong,
+      forbidden: forbidden.sort(),
+    };
   } finally {
     await client.close();
   }
@@ -89,10 +105,14 @@ async function listServices(client: KubeClient, lacksKong: boolean): Promise<rea
   }
 }
 
-async function listResources(client: KubeClient, all: readonly string[]): Promise<readonly JsonObject[]> {
+async function listResources(
+  client: KubeClient,
+  all: readonly string[],
+  forbidden: string[],
+): Promise<readonly JsonObject[]> {
   const groups = Map.groupBy(all, (resource) => resource.slice(resource.indexOf('.') + 1));
   const lists = await Promise.all(
-    [...groups].map(([group, resources]) => listGroup(client, group, resources)),
+    [...groups].map(([group, resources]) => listGroup(client, group, resources, forbidden)),
   );
   return lists.flat();
 }
@@ -102,6 +122,7 @@ async function listGroup(
   client: KubeClient,
   group: string,
   wanted: readonly string[],
+  forbidden: string[],
 ): Promise<readonly JsonObject[]> {
   const missing = new Set(wanted);
   const objects: (readonly JsonObject[])[] = [];
@@ -109,8 +130,16 @@ async function listGroup(
     const version = textAt(entry, 'groupVersion') ?? '';
     for (const resource of listAt(await client.get(`/apis/${version}`), 'resources')) {
       const plural = textAt(resource, 'name') ?? '';
-      if (missing.delete(`${plural}.${group}`))
-        objects.push(await list(client, version, textAt(resource, 'kind') ?? '', plural));
+      const name = `${plural}.${group}`;
+      if (!missing.delete(name)) continue;
+      const items = await list(client, version, textAt(resource, 'kind') ?? '', plural).catch(
+        (error: unknown) => {
+          if (!isStatus(error, 403) || ![...INGRESS_ROUTES, ...OF_INGRESS_ROUTES].includes(name)) throw error;
+          forbidden.push(name);
+          return [];
+        },
+      );
+      objects.push(items);
     }
   }
   return objects.flat();

@@ -23,7 +23,8 @@ function warnOfRepeatedFlags(command: Command): void {
     const values = new Set<unknown>();
     command.on(`option:${option.name()}`, () => {
       const value: unknown = command.getOptionValue(option.attributeName());
-      if (!Array.isArray(value) && !values.has(value) && values.add(value).size === 2)
+      const isCollected = Array.isArray(value) || value instanceof Map;
+      if (!isCollected && !values.has(value) && values.add(value).size === 2)
         process.stderr.write(`warning: --${option.name()} is given more than once; the last value is used\n`);
     });
   }

@@ -36,6 +36,7 @@ import { EXIT } from './exit-codes.js';
 import {
   convertGateways,
   type GatewayFlags,
+  type GatewayInput,
   conversionSettings,
   describeFinding,
   describeLostDefaults,
@@ -71,6 +72,8 @@ export interface MigrateOutput {
 }
 
 const GATEWAYS_HINT = 'The objects of Envoy Gateway or Traefik are converted with --gateways';
+const ROUTES_HINT =
+  'The Gateways and routes are left out: those of another implementation are converted with --gateways';
 const NOT_READ =
   "NOT READ  the old controller's own configuration and address, its custom resources outside the input files, HTTPRoutes on the same hosts, and Service annotations whose keys suggest no Ingress controller or restriction: check them for access restrictions\n";
 
@@ -157,12 +160,12 @@ async function fromIngresses(
   };
 }
 
-function hintsFor(sources: readonly SourceObject[], { Gateway }: ClusterSnapshot): readonly string[] {
-  const hasGateways = sources.some(
-    ({ apiVersion, kind }) =>
-      !apiVersion.startsWith('traefik.') || kind.startsWith('IngressRoute') || Gateway.size > 0,
+function hintsFor(sources: readonly SourceObject[], cluster: ClusterSnapshot): readonly string[] {
+  const hasOwnKinds = sources.some(
+    ({ apiVersion, kind }) => !apiVersion.startsWith('traefik.') || kind.startsWith('IngressRoute'),
   );
-  return hasGateways ? [GATEWAYS_HINT] : [];
+  if (hasOwnKinds || (sources.length > 0 && cluster.Gateway.size > 0)) return [GATEWAYS_HINT];
+  return cluster.Gateway.size > 0 || ROUTE_KINDS.some((kind) => cluster[kind].size > 0) ? [ROUTES_HINT] : [];
 }
 
 async function readMiddlewares(
@@ -208,7 +211,7 @@ function isSummary({ check, report }: MigrateOptions): boolean {
   return check === true || report === true;
 }
 
-function fromGateways(state: FilesState, loaded: Options, options: MigrateOptions): MigrateOutput {
+function fromGateways(state: GatewayInput, loaded: Options, options: MigrateOptions): MigrateOutput {
   const { objects, report, exitCode } = convertGateways(state, loaded, options);
   return isSummary(options)
     ? { text: report, report: '', exitCode }

@@ -40,6 +40,11 @@ export interface GatewayFlags {
   readonly entryPoint?: ReadonlyMap<string, number>;
 }
 
+export interface GatewayInput extends FilesState {
+  /** The kinds of the cluster that may not be listed. */
+  readonly forbidden?: readonly string[];
+}
+
 export interface ConvertedGateways {
   readonly objects: readonly Fields[];
   readonly report: string;
@@ -54,11 +59,11 @@ const LOSES_POLICY = 'a route could lose an access policy';
 export async function readClusterGateways(
   kubeconfig: string | undefined,
   kinds?: 'middlewares',
-): Promise<FilesState> {
+): Promise<GatewayInput> {
   const { listGatewayObjects } = await loadClientOf(
     () => import('../../app/environment/list-gateway-objects.js'),
   );
-  const { items, lacksKong } = await listGatewayObjects(
+  const { items, lacksKong, forbidden } = await listGatewayObjects(
     kubeconfig === undefined ? {} : { kubeconfig },
     kinds,
   );
@@ -66,18 +71,23 @@ export async function readClusterGateways(
     [STANDARD_INPUT],
     Buffer.from(items.map((item) => JSON.stringify(item)).join('\n---\n')),
   );
-  if (!lacksKong) return state;
+  if (!lacksKong) return { ...state, forbidden };
   const foreignPolicies = [...(state.cluster.foreignPolicies ?? []), WITHOUT_KONG];
-  return { ...state, cluster: { ...state.cluster, foreignPolicies } };
+  return { ...state, forbidden, cluster: { ...state.cluster, foreignPolicies } };
 }
 
-export function conversionSettings(options: Options, flags: GatewayFlags): ConversionSettings {
+export function conversionSettings(
+  options: Options,
+  flags: GatewayFlags,
+  forbidden: readonly string[] = [],
+): ConversionSettings {
   const gatewayClass = flags.copyClass ?? DEDICATED_CLASS;
   return {
     controllerName: options.kubernetes.controllerName,
     gatewayClass,
     fromClass: flags.class,
     gatewayNamespace: flags.gatewayNamespace,
+    forbidden,
     entryPoints: flags.entryPoint ?? new Map(),
     listenerSettings: translationSettings(options).listenerSettings,
     // Namespaces own hostnames only on the shared address.
@@ -104,7 +114,11 @@ export function omittedRoutes({ files }: FilesState): readonly ConversionFinding
     }));
 }
 
-export function convertGateways(state: FilesState, options: Options, flags: GatewayFlags): ConvertedGateways {
+export function convertGateways(
+  state: GatewayInput,
+  options: Options,
+  flags: GatewayFlags,
+): ConvertedGateways {
   const sources = sourcesOf(state);
   const isUnclear = [...state.files.values()].some(({ unclear }) => unclear);
   const omitted = omittedObjects(state);
@@ -116,7 +130,11 @@ export function convertGateways(state: FilesState, options: Options, flags: Gate
       .map(([name]) => `${name} is defined twice: pass the files of one cluster`),
   ];
   if (problems.length > 0) return failure(problems, isUnclear ? LOSES_POLICY : causeOf(blocking));
-  const migration = migrateGateways(state.cluster, sources, conversionSettings(options, flags));
+  const migration = migrateGateways(
+    state.cluster,
+    sources,
+    conversionSettings(options, flags, state.forbidden),
+  );
   if (migration.problems.length > 0) return failure(migration.problems, 'the result would be invalid');
   const faults = findConvertedFaults(migration.objects, state.cluster, options).map(
     ({ object, message }) => ({
@@ -133,6 +151,7 @@ export function convertGateways(state: FilesState, options: Options, flags: Gate
       ? describeLostDefaults('Traefik', [...LOST_DEFAULTS.Traefik, ...LOST_DEFAULTS_OF_INGRESS_ROUTES])
       : '',
     ...omitted.map((problem) => `${formatProblem(problem)}\n`),
+    ...describeUnread(state),
     ...findings.map(describeFinding),
     ...migration.implementations.map((one) =>
       one === 'Traefik' && hasIngressRoutes ? '' : describeLostDefaults(one),
@@ -140,6 +159,15 @@ export function convertGateways(state: FilesState, options: Options, flags: Gate
     summarize({ ...migration, findings }),
   ].join('');
   return { objects: migration.objects, report, exitCode: EXIT.fine };
+}
+
+function describeUnread({ forbidden = [], cluster: { Ingress } }: GatewayInput): readonly string[] {
+  return [
+    ...forbidden.map(
+      (kind) => `NOT READ  ${kind}: get the permission to list them, as they may restrict access\n`,
+    ),
+    ...(Ingress.size > 0 ? ['The Ingresses are left out: they are converted without --gateways\n'] : []),
+  ];
 }
 
 /** A broader route or listener would take the requests of one that is left out, without its access policies. */

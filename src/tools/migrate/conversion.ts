@@ -45,6 +45,8 @@ export interface ConversionSettings {
   readonly gatewayNamespace: string;
   /** The ports of Traefik's entry points, as far as the user has described them. */
   readonly entryPoints: ReadonlyMap<string, number>;
+  /** The kinds of the cluster that may not be listed, as `plural.group`. */
+  readonly forbidden: readonly string[];
   readonly listenerSettings: (port: number) => ListenerSettings;
   /** Whether the routes of several namespaces may share a hostname. */
   readonly sharesHosts: boolean;

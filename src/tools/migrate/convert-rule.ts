@@ -86,6 +86,8 @@ const EXTENSIONS = new Map([
   ['Middleware.traefik.io', convertMiddleware],
   ['Middleware.traefik.containo.us', convertMiddleware],
 ]);
+/** The guard of a rule without backends. */
+export const NO_BACKEND = 'no backend';
 const MAX_FILTERS = 16;
 
 export function convertRule(rule: Rule, index: number, environment: RuleEnvironment): ConvertedRule {
@@ -174,7 +176,7 @@ function guardsOf(
   return [
     ...steps.filter(restricts).map((step) => JSON.stringify(step)),
     ...[...blockers].map(describe),
-    ...(backendRefs.length > 0 ? [] : ['no backend']),
+    ...(backendRefs.length > 0 ? [] : [NO_BACKEND]),
   ];
 }
 

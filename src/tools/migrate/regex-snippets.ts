@@ -61,14 +61,15 @@ export function toWholeText(pattern: string, anyText = '.*'): string {
   return `${start}${pattern}${structure.endsWith('$') || structure.endsWith(anyText) ? '' : anyText}`;
 }
 
-/** Replaces each `$` and `\z` that is an anchor. */
-export function replaceEndAnchors(pattern: string, replacement: string): string {
+/** Replaces each anchor of the start and of the end. */
+export function replaceAnchors(pattern: string, start: string, end: string): string {
   let isInClass = false;
   // The first member of a class may be a closing bracket.
-  return pattern.replace(/\\.|\[:\^?[a-z]{1,8}:\]|\[\^?\]?|[\]$]/g, (token) => {
+  return pattern.replace(/\\.|\[:\^?[a-z]{1,8}:\]|\[\^?\]?|[\]^$]/g, (token) => {
     if (token.startsWith('[') && !token.startsWith('[:')) isInClass = !(isInClass && token.endsWith(']'));
     else if (token === ']') isInClass = false;
-    return !isInClass && (token === '$' || token === '\\z') ? replacement : token;
+    if (isInClass) return token;
+    return ['^', '\\A'].includes(token) ? start : ['$', '\\z'].includes(token) ? end : token;
   });
 }
 

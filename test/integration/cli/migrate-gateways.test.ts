@@ -266,6 +266,8 @@ describe('migrate --gateways', () => {
         '--gateways',
         '--gateway-class',
         'mine',
+        '--entry-point=a=81',
+        '--entry-point=b=82',
         '--kubeconfig',
         kubeconfig,
       ];
@@ -278,11 +280,16 @@ describe('migrate --gateways', () => {
       const metadata = { ...(route['metadata'] as Fields), annotations: { 'konghq.com/plugins': 'keys' } };
       install('gateway.networking.k8s.io/v1', { gateways: edge(), httproutes: { ...route, metadata } });
       install(`${GROUP}/v1alpha1`, { securitypolicies: DENY });
+      api.plan(({ path }) => path.endsWith('/ingressroutes'), { status: 403 }, 9);
+      install('traefik.io/v1alpha1', {
+        ingressroutes: k8s.manifest('IngressRoute traefik.io/v1alpha1', 'shop/a', {}),
+      });
       expect(await run().then(() => 'succeeded', String)).to.include('securitypolicies');
       const { stdout, stderr } = await run();
       expect(stderr)
         .to.match(/DIFFERS.*konghq/)
         .and.not.to.match(/CLOSED.*konghq/);
+      expect(stderr).to.include('NOT READ  ingressroutes.traefik.io').and.not.to.include('more than once');
       expect(stdout).to.include('name: deny-trickster').and.to.include('gatewayClassName: mine');
     } finally {
       await api.stop();

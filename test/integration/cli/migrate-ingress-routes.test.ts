@@ -64,6 +64,11 @@ describe('converted IngressRoutes', () => {
         route('Host(`www.shop.test`)'),
         route('HostRegexp(`^[a-z]+\\.shop\\.test$`) && PathPrefix(`/admin`)', ['login']),
       ]),
+      ingressRoute('repeated', [
+        route('Host(`header.test`, `query.test`)', [], { priority: 1 }),
+        route('Host(`header.test`) && Header(`X-Env`, `int`)', ['login']),
+        route('Host(`query.test`) && Query(`debug`, `1`)', ['login']),
+      ]),
       ingressRoute('negated', [route('Host(`negated.test`) && !PathPrefix(`/admin`)')]),
       ingressRoute('closed', [
         route('Host(`closed.test`)'),
@@ -133,6 +138,13 @@ describe('converted IngressRoutes', () => {
       200, 401, 401, 404,
     ]);
     expect(await site.status('blog.shop/admin', {}, { host: 'Blog.shop.test:80' })).to.equal(401);
+  });
+
+  it('let no repeated header or parameter evade a restriction', async () => {
+    const values = ['int', 'other', ['other', 'int'], ['a', 'b']];
+    const sent = values.map((value) => site.status('header/', { 'x-env': value }));
+    expect(await Promise.all(sent)).to.deep.equal([401, 200, 400, 200]);
+    expect(await statuses('query/?debug=1', 'query/?debug=0&debug=1')).to.deep.equal([401, 500]);
   });
 
   it('refuse every spelling of an excluded path', async () => {
@@ -213,6 +225,58 @@ describe('migrate with IngressRoutes', () => {
     });
     expect((await convert([OPEN, other], { copyClass: 'trickster' })).text).to.include('ExtensionRef');
     expect((await convert([OPEN, other])).text).not.to.include('ExtensionRef');
+  });
+
+  const withMiddleware = (spec: Fields) => [
+    ingressRoute('a', [route('Host(`a.test`)', ['one'])]),
+    traefik('Middleware', 'shop/one', spec),
+  ];
+  const OLD = { ...OPEN, apiVersion: 'traefik.containo.us/v1alpha1' };
+  for (const [title, objects, isClosed] of [
+    ['a Middleware without a type', withMiddleware({ basicAuth: null }), true],
+    ['a Middleware with two types', withMiddleware({ compress: {}, retry: {} }), true],
+    [
+      'a route of the old group beside one of the new',
+      [OLD, ingressRoute('b', [route('Host(`b.test`)')])],
+      true,
+    ],
+    ['a route of the old group alone', [OLD], false],
+    ['an equal route in both groups', [OPEN, OLD], false],
+    [
+      'a named TLSOption beside a default with client certificates',
+      [
+        traefik('TLSOption', 'infra/default', {
+          clientAuth: { clientAuthType: 'RequireAndVerifyClientCert' },
+        }),
+        traefik('TLSOption', 'shop/public', {}),
+        ingressRoute('a', [route('Path(`/`)')], { entryPoints: [], tls: { options: { name: 'public' } } }),
+      ],
+      true,
+    ],
+  ] as const)
+    it(`${isClosed ? 'closes' : 'serves'} ${title}`, async () => {
+      const { text } = await convert(objects);
+      expect(text).to.include('kind: HTTPRoute');
+      expect(text.includes('ExtensionRef')).to.equal(isClosed);
+    });
+
+  it('does not redirect to a general error page', async () => {
+    const { text } = await convert([
+      ingressRoute('a', [route('Host(`a.test`)', ['pages', 'oauth'])]),
+      traefik('Middleware', 'shop/pages', { errors: { status: ['400-599'], query: '/{status}.html' } }),
+      traefik('Middleware', 'shop/oauth', { forwardAuth: { address: 'http://oauth.shop.svc/' } }),
+    ]);
+    expect(text).to.include('authentication').and.not.to.include('signIn');
+  });
+
+  it('names what the other mode converts', async () => {
+    const ingress = k8s.ingress('shop/web', { rules: [k8s.ingressRule('b.test', 'echo')] });
+    expect((await convert([OPEN, ingress], { gateways: true })).report).to.include(
+      'The Ingresses are left out',
+    );
+    expect(
+      (await convert([k8s.httpRoute('shop/a', 'edge', [k8s.ruleTo('echo')]), ingress])).report,
+    ).to.include('routes are left out');
   });
 
   it('multiplies nested weights, and stops at a cycle', async () => {

@@ -7,7 +7,7 @@ import { escapeRegex, redirectUrl, rewritePath } from '../regex-snippets.js';
 import { FORWARDED_HEADERS, headerFilter, onlyPrefix, type RuleContext } from '../rule-filters.js';
 import { SpecReader } from '../spec-reader.js';
 import { convertHeaders } from './headers.js';
-import { followLink } from './references.js';
+import { checkOneType, followLink } from './references.js';
 
 type Converter = (reader: SpecReader, rule: RuleContext) => void;
 
@@ -15,6 +15,7 @@ const MAX_CHAIN_DEPTH = 8;
 const MAX_CHAINED = 64;
 const HTTP_PORT = 80;
 const UNAUTHORIZED = 401;
+const FORBIDDEN = 403;
 const SECOND_MS = 1000;
 const SERVICE_HOST = /^([a-z0-9-]+)\.([a-z0-9-]+)(\.svc(?:\.cluster\.local)?\.?)?$/;
 
@@ -44,6 +45,7 @@ const OTHERS: Readonly<Record<string, Converter>> = {
 
 /** `depth` and `seen` bound the Middlewares that chains lead to. */
 export function convertMiddleware(spec: SpecReader, rule: RuleContext, depth = 0, seen = { count: 0 }): void {
+  checkOneType(spec);
   spec.drop('circuitBreaker', 'contentType', 'tap');
   convertErrors(spec, rule);
   for (const [key, convert] of Object.entries({ ...ACCESS_CONTROLS, ...OTHERS })) {
@@ -103,13 +105,16 @@ function convertErrors(spec: SpecReader, rule: RuleContext): void {
   const errors = spec.child('errors')?.restricts(false);
   if (!errors) return;
   const query = errors.text('query') ?? '';
-  const hasLogin = statusesOf(errors).includes(UNAUTHORIZED) && query.startsWith('/');
+  const statuses = statusesOf(errors);
+  // A general error page is behind the same authentication, so a redirect to it would loop.
+  const isErrorPage = statuses.some((status) => status > FORBIDDEN) || /status\}|\.html?$/i.test(query);
+  const hasLogin = statuses.includes(UNAUTHORIZED) && query.startsWith('/') && !isErrorPage;
   errors.skipAll();
   errors.differs(
     '',
     hasLogin ? 'is converted only for the status 401 of a later forwardAuth' : 'is not converted',
   );
-  if (hasLogin) rule.signIn = query.replace(/\{(?:status|originalStatus)\}/g, String(UNAUTHORIZED));
+  if (hasLogin) rule.signIn = query;
 }
 
 function convertForwardAuth(auth: SpecReader, rule: RuleContext): void {

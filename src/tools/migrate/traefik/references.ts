@@ -10,6 +10,16 @@ export function isOfTraefik({ apiVersion }: SourceObject): boolean {
   return GROUPS.some((group) => apiVersion.startsWith(`${group}/`));
 }
 
+export function isOfOldGroup({ apiVersion }: SourceObject): boolean {
+  return apiVersion.startsWith('traefik.containo.us/');
+}
+
+/** Traefik disables the routers of a Middleware that has no type, or several. */
+export function checkOneType(middleware: SpecReader): void {
+  const types = Object.keys(middleware.source.spec).filter((key) => middleware.has(key));
+  if (types.length !== 1) middleware.reject('', 'must have exactly one type, such as basicAuth');
+}
+
 /** The name by which other providers and namespaces know an object. */
 export function qualifiedName({ metadata: { namespace, name } }: Pick<SourceObject, 'metadata'>): string {
   return `${`${namespace}-${name}`.replace(/[^a-z\d]+/gi, '-')}${PROVIDER}`;

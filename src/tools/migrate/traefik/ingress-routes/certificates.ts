@@ -9,7 +9,7 @@ import { checkTlsOption, type Router } from './routers.js';
 export interface Termination {
   /** The `tls` of a listener. */
   readonly tls: Fields;
-  /** The TLSOptions named `default` that cannot be converted. */
+  /** A TLSOption `default` that cannot be converted closes every route, because Traefik may prefer it to a named one. */
   readonly blockers: Conversion['blockers'];
 }
 
@@ -27,6 +27,8 @@ export function convertTermination(
       (one) => isOfTraefik(one) && one.kind === kind && one.metadata.name === 'default',
     );
   for (const option of defaults('TLSOption')) SpecReader.read(option, conversion, checkTlsOption);
+  if (workspace.settings.forbidden.some((resource) => resource.startsWith('tlsoptions.')))
+    conversion.close(gateway, 'may need client certificates: get the permission to list TLSOptions');
   // A client whose server name matches no certificate gets the first.
   const secrets = new Set(
     defaults('TLSStore').flatMap((store) => SpecReader.read(store, conversion, secretsOf)),

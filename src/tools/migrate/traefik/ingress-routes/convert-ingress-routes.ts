@@ -44,8 +44,12 @@ const DEFAULT_CLASS = 'traefik';
 
 export function convertIngressRoutes(workspace: Workspace): ConvertedIngressRoutes {
   const { fromClass } = workspace.settings;
+  // Of two equal objects, the one in the newer group is kept.
   const distinct = new Map(
-    workspace.sources.filter(isIngressRoute).map((one) => [`${describe(one)} ${one.apiVersion}`, one]),
+    sortedBy(workspace.sources.filter(isIngressRoute), ({ apiVersion }) => apiVersion).map((one) => [
+      JSON.stringify([describe(one), classOf(one), one.spec]),
+      one,
+    ]),
   );
   const sources = sortedBy(distinct.values(), describe).filter(
     (one) => (fromClass ?? classOf(one)) === classOf(one),
@@ -199,8 +203,7 @@ class GatewayBuilder {
       const { source, conversion: common } = router;
       const conversion = new Conversion(this.#workspace, common.target);
       conversion.policies.push(...common.policies);
-      const ofOption = router.tls?.hasClosingOption === undefined ? blockers : [];
-      for (const blocker of [...common.blockers, ...ofOption]) conversion.blockers.add(blocker);
+      for (const blocker of [...common.blockers, ...blockers]) conversion.blockers.add(blocker);
       if (!router.tls && !hasOwnTls)
         conversion.close(
           source,
@@ -258,8 +261,7 @@ class GatewayBuilder {
   #streamTls({ tls, conversion }: Router): Fields {
     if (tls?.isPassthrough !== false) return { mode: 'Passthrough' };
     const termination = this.#terminate();
-    if (tls.hasClosingOption === undefined)
-      for (const blocker of termination.blockers) conversion.blockers.add(blocker);
+    for (const blocker of termination.blockers) conversion.blockers.add(blocker);
     return termination.tls;
   }
 

@@ -4,11 +4,17 @@
  */
 
 import { Conversion, describe, type NamespacedObject, policyProblemOf } from '../../conversion.js';
-import { closedBy, type ConvertedRule, convertSteps, type RuleListener } from '../../convert-rule.js';
+import {
+  closedBy,
+  type ConvertedRule,
+  convertSteps,
+  NO_BACKEND,
+  type RuleListener,
+} from '../../convert-rule.js';
 import type { Match } from '../precedence.js';
 import { type Candidate, covers, inOrder, mayOverlap } from './order.js';
 import type { Router } from './routers.js';
-import { type Selector, toSelector } from './selector.js';
+import { type Selector, toSelector, withListMembers } from './selector.js';
 
 export interface HttpRouter extends Router {
   /** Set for an Ingress or HTTPRoute of the same Traefik, which is not converted with the IngressRoutes. */
@@ -31,8 +37,8 @@ interface Entry extends Candidate {
   readonly clients: readonly string[] | undefined;
   readonly hostname: string | undefined;
   readonly isSegmentPrefix?: boolean;
-  /** Responds with 404 in place of the router. */
-  readonly isFallback?: boolean;
+  /** Responds with this status in place of the router. */
+  readonly refusal?: number;
 }
 
 /** A negated class other than that of a segment. */
@@ -52,7 +58,9 @@ export function convertHttpRouters(
     const all = [...own, ...others]
       .sort((a, b) => (rankOf.get(a) ?? 0) - (rankOf.get(b) ?? 0))
       .map((one) => (hostname === '' ? withHostHeader(one) : one));
-    const entries = withFallback(reachable(all, hostname).flatMap((one) => withSegmentPrefix(one, convert)));
+    const entries = withFallback(
+      withListRefusals(reachable(all, hostname), convert).flatMap((one) => withSegmentPrefix(one, convert)),
+    );
     const { matches, takers } = inOrder(entries);
     // As a pattern, a prefix of segments would only repeat the next entry.
     const placed = [...matches].filter(
@@ -62,7 +70,7 @@ export function convertHttpRouters(
       const { source, path, conversion } = entry.router;
       const reason = takers.has(entry)
         ? 'would take requests from a route with a higher priority: shorten the patterns of its host'
-        : sharingProblem(entry, entries);
+        : (sharingProblem(entry, entries) ?? queryProblem(entry, entries, convert));
       if (reason === undefined) return { source, hostname, converted: convert(entry, match) };
       conversion.workspace.report(source, `${path} ${reason}`, true);
       return { source, hostname, converted: closedBy(convert(entry, match), source) };
@@ -189,6 +197,35 @@ function reportOverlap({ router: higher, clients }: Entry, lower: Router, host: 
     );
 }
 
+/** Whether `lower` would serve requests of `higher` without one of its restrictions. */
+function evades(lower: Entry, higher: Entry, convert: RuleConverter): boolean {
+  if (lower.refusal !== undefined || !mayOverlap(higher, lower)) return false;
+  const { guards, isClosed } = convert(lower, lower.match);
+  return !isClosed && convert(higher, higher.match).guards.some((guard) => !guards.includes(guard));
+}
+
+/** Traefik accepts any line of a repeated header. Such a request is refused if it would evade a restriction here. */
+function withListRefusals(entries: readonly Entry[], convert: RuleConverter): readonly Entry[] {
+  return entries.flatMap((entry, index) => {
+    const match = withListMembers(entry.match);
+    const isEvaded =
+      JSON.stringify(match) !== JSON.stringify(entry.match) &&
+      entries.slice(index + 1).some((lower) => evades(lower, entry, convert));
+    return isEvaded ? [entry, { ...entry, match, refusal: 400 }] : [entry];
+  });
+}
+
+/** Traefik accepts any value of a repeated parameter, and a match of an HTTPRoute sees only the first. */
+function queryProblem(entry: Entry, all: readonly Entry[], convert: RuleConverter): string | undefined {
+  const rival = all
+    .slice(0, all.indexOf(entry))
+    .find((one) => one.match.queryParams && evades(entry, one, convert));
+  return (
+    rival &&
+    `would get requests of ${titleOf(rival.router)} that repeat a query parameter: give both the same restrictions, or separate their paths`
+  );
+}
+
 /** Only a prefix of whole segments can be replaced by a URLRewrite filter, which keeps the escapes of the path. */
 function withSegmentPrefix(entry: Entry, convert: RuleConverter): readonly Entry[] {
   const { type, start } = entry.paths;
@@ -208,7 +245,7 @@ function withFallback(entries: readonly Entry[]): readonly Entry[] {
   );
   const everything = toSelector([], () => undefined);
   if (!excluding || !everything || entries.some((entry) => covers(entry, everything))) return entries;
-  return [...entries, { ...everything, router: excluding.router, isFallback: true }];
+  return [...entries, { ...everything, router: excluding.router, refusal: 404 }];
 }
 
 /** On the shared address, one namespace owns a hostname, and its rules would get the requests of the others. */
@@ -236,7 +273,7 @@ function ruleConverter(listener: RuleListener): RuleConverter {
       titleOf(entry.router),
       entry.router.source.apiVersion,
       entry.clients,
-      entry.isFallback,
+      entry.refusal,
       match,
     ]);
     const converted = known.get(key) ?? convertEntry(entry, match, listener);
@@ -246,13 +283,13 @@ function ruleConverter(listener: RuleListener): RuleConverter {
 }
 
 function convertEntry(
-  { router, clients, isFallback }: Entry,
+  { router, clients, refusal }: Entry,
   match: Match,
   listener: RuleListener,
 ): ConvertedRule {
   const matches = [match];
-  if (isFallback === true)
-    return { rule: { matches }, policies: [{ answer: { status: 404 } }], guards: [], isClosed: false };
+  if (refusal !== undefined)
+    return { rule: { matches }, policies: [{ answer: { status: refusal } }], guards: [], isClosed: false };
   const { source, path, middlewares, backends, conversion: common } = router;
   const conversion = new Conversion(common.workspace, common.target);
   for (const blocker of common.blockers) conversion.blockers.add(blocker);
@@ -274,5 +311,6 @@ function convertEntry(
       inherited: [],
     },
   );
-  return { ...converted, counters: path };
+  const guards = converted.guards.filter((guard) => guard !== NO_BACKEND || !backends.backendRefs);
+  return { ...converted, guards, counters: path };
 }

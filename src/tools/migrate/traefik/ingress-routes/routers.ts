@@ -8,7 +8,7 @@ import {
 import { recordsOf } from '../../../../shared/util/is-record.js';
 import { Conversion, type NamespacedObject, type SourceObject, type Workspace } from '../../conversion.js';
 import { SpecReader } from '../../spec-reader.js';
-import { followLink, isOfTraefik } from '../references.js';
+import { followLink, isOfOldGroup, isOfTraefik } from '../references.js';
 import { type Backends, convertServices } from './services.js';
 
 export interface Router {
@@ -31,8 +31,8 @@ interface RouterTls {
   readonly secretName: string | undefined;
   readonly resolver: string | undefined;
   readonly isPassthrough: boolean;
-  /** Names a TLSOption that may refuse handshakes. Undefined if the TLSOption `default` applies. */
-  readonly hasClosingOption: boolean | undefined;
+  /** Names a TLSOption that may refuse handshakes. */
+  readonly hasClosingOption: boolean;
 }
 
 /** Where Traefik serves its own dashboard. */
@@ -55,6 +55,7 @@ export function readRouters(source: SourceObject, workspace: Workspace): readonl
   const common = new Conversion(workspace, target);
   const head = SpecReader.read(source, common, readHead);
   if (!head) return [];
+  if (isOfOldGroup(source)) checkOldGroup(source, common);
   const routes = recordsOf(source.spec['routes']);
   const lastWithMatch = new Map(routes.map(({ match }, index) => [match, index]));
   return routes.map((fields, index) => {
@@ -69,6 +70,15 @@ export function readRouters(source: SourceObject, workspace: Workspace): readonl
     const route = SpecReader.read({ ...source, spec: fields }, conversion, readRoute, path);
     return { source, path, conversion, ...head, ...route };
   });
+}
+
+/** Traefik 2.10 serves both groups, and Traefik 3 only the newer one. */
+function checkOldGroup(source: SourceObject, conversion: Conversion): void {
+  const { workspace } = conversion;
+  const message = 'is in the group traefik.containo.us, which Traefik 3 ignores';
+  if (workspace.sources.some((one) => isIngressRoute(one) && !isOfOldGroup(one)))
+    conversion.close(source, `${message}: delete it, or move it to traefik.io`);
+  else workspace.report(source, `${message}: if you run Traefik 3, delete it`);
 }
 
 /** Returns undefined if no listener gets the routes. */
@@ -110,7 +120,7 @@ function readTls(tls: SpecReader): RouterTls {
     secretName: tls.text('secretName'),
     resolver: tls.text('certResolver'),
     isPassthrough,
-    hasClosingOption: isDefault ? undefined : !option || tls.conversion.blockers.has(option),
+    hasClosingOption: !isDefault && (!option || tls.conversion.blockers.has(option)),
   };
 }
 
@@ -148,7 +158,7 @@ function readRoute(
 
 function alternativesOf(route: SpecReader, match: string): MatchAlternatives {
   const given = route.text('syntax');
-  const isOfVersion2 = route.source.apiVersion.startsWith('traefik.containo.us/');
+  const isOfVersion2 = isOfOldGroup(route.source);
   const syntax: MatchSyntax | undefined = isOfVersion2
     ? 'v2'
     : given === 'v2' || given === 'v3'

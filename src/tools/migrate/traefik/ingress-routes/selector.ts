@@ -13,7 +13,7 @@ import {
 } from '../../../../shared/formats/regex/metered-regex.js';
 import { MAX_PATTERN_SIZE, rejectHugePattern } from '../../../../shared/formats/regex/pattern-size.js';
 import { compact, type Fields, nonEmpty, problemOf } from '../../conversion.js';
-import { escapeRegex, literalStartOf, replaceEndAnchors, toWholeText } from '../../regex-snippets.js';
+import { escapeRegex, literalStartOf, replaceAnchors, toWholeText } from '../../regex-snippets.js';
 import type { Match } from '../precedence.js';
 
 export interface Selector {
@@ -71,6 +71,19 @@ export function toSelector(
     ...compact({ method, headers: valueMatches('header'), queryParams: valueMatches('query') }),
   };
   return { ...hosts, match, paths, clients: nonEmpty(about('clientIP').map(({ value }) => value)) };
+}
+
+/** The gateway joins repeated headers with commas. Returns the match for lists that have a member which `match` accepts. */
+export function withListMembers(match: Match): Match {
+  const headers = match.headers?.map((header) => {
+    const { type, name, value } = header;
+    const whole = type === 'Exact' ? `^${escapeRegex(value)}$` : value;
+    const member = replaceAnchors(whole, '(?:^|,)', '(?:,|$)');
+    if (name === 'Host' || member === whole) return header;
+    const pattern = `.*(?:${member}).*`;
+    return { type: 'RegularExpression' as const, name, value: compileUsable(pattern) ? pattern : '.*' };
+  });
+  return { ...match, ...(headers && { headers }) };
 }
 
 /** Returns undefined if the gateway would refuse the pattern. */
@@ -187,7 +200,7 @@ function hostPatternOf({ type, value }: MatchCondition): string {
     const name = value.includes(':') ? `[${value}]` : value;
     return value === '*' ? '.*' : `(?i:${escapeRegex(name).replace(/^\\\*/, '[^.]*')})\\.?${PORT}`;
   }
-  const withPort = replaceEndAnchors(value, `${PORT}$`);
+  const withPort = replaceAnchors(value, '^', `${PORT}$`);
   return `(?i:${toWholeText(withPort)})`;
 }
 

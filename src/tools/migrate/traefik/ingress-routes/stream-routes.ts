@@ -5,6 +5,7 @@ import { copyName } from '../../attachments.js';
 import { NODE_ADDRESSES } from '../../client-address.js';
 import { describe, type Fields, joinPolicies, type NamespacedObject, nonEmpty } from '../../conversion.js';
 import { SpecReader } from '../../spec-reader.js';
+import { checkOneType } from '../references.js';
 import type { Router } from './routers.js';
 import { isHostname } from './selector.js';
 
@@ -65,6 +66,7 @@ function readMiddlewares({ middlewares, conversion }: Router): void {
   if (conversion.policies.length > 0) return;
   for (const middleware of middlewares)
     SpecReader.read(middleware, conversion, (spec) => {
+      checkOneType(spec);
       for (const list of [spec.child('ipAllowList'), spec.child('ipWhiteList')]) {
         const allow = nonEmpty(list?.texts('sourceRange').map((network) => network.trim()) ?? []);
         list?.addPolicy({ ipACL: { allow, default: 'deny', source: 'peer' } });
