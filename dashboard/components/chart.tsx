@@ -61,18 +61,20 @@ export function Chart(props: ChartProps): VNode {
   const index = hovered ?? times.length - 1;
   return (
     <section class="card chart" aria-label={title}>
-      <h2>{title}</h2>
+      <div class="title">
+        <h2>{title}</h2>
+        <small>{hovered === undefined ? '' : CLOCK.format((times[index] ?? 0) * 1000)}</small>
+      </div>
       <p class="figure">
         <strong>{value}</strong> <small>{value === '–' ? 'no requests' : hint}</small>
       </p>
       <div ref={element} class="plot" role="img" aria-label={`Chart: ${title}`} />
-      <ul class="legend">
+      <ul class="legend" title="The latest values, or those under the pointer">
         {series.map(({ label, color, values }) => (
           <li key={label} class={color}>
             {label} <b>{orDash(values[index], format)}</b>
           </li>
         ))}
-        <li class="when">{hovered === undefined ? 'latest' : CLOCK.format((times[index] ?? 0) * 1000)}</li>
       </ul>
     </section>
   );

@@ -41,10 +41,7 @@ export function useTail(parameters: string, isActive: boolean): Tail {
       for await (const line of tailLines(chunksOf(body))) {
         if ('dropped' in line) latest = { ...latest, dropped: latest.dropped + line.dropped };
         else if ('status' in line)
-          latest = {
-            ...latest,
-            rows: [{ ...line, sequence: sequence++ }, ...latest.rows.slice(0, MAX_ROWS - 1)],
-          };
+          latest = { ...latest, rows: withRow(latest.rows, { ...line, sequence: sequence++ }) };
       }
       setTimeout(reconnect, RECONNECT_MS);
     };
@@ -61,6 +58,11 @@ export function useTail(parameters: string, isActive: boolean): Tail {
     };
   }, [parameters, isActive, connection]);
   return tail;
+}
+
+/** Workers and replicas report in batches, so rows do not arrive in the order of their times. */
+function withRow(rows: readonly TailRow[], row: TailRow): readonly TailRow[] {
+  return [row, ...rows].sort((a, b) => b.atMs - a.atMs).slice(0, MAX_ROWS);
 }
 
 /** Safari cannot iterate over a stream. */

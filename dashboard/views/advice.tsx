@@ -7,6 +7,7 @@ import {
   type Obstacle,
   remedyText,
   type RouteAdvice,
+  SEE_CACHE_COMMAND,
 } from '../../src/operations/management/api/advice.js';
 import {
   ageText,
@@ -42,7 +43,16 @@ const SIZES: readonly Column<RouteAdvice['bySize'][number]>[] = [
 
 const OTHERS: readonly Column<RouteAdvice>[] = [
   { title: 'Route', style: 'text', cell: ({ route }) => <ObjectName id={route} /> },
-  { title: 'Result', style: 'wide', cell: ({ summary }) => summary },
+  {
+    title: 'Result',
+    style: 'wide',
+    cell: ({ summary, verdict }) => (
+      <>
+        {summary.replace(SEE_CACHE_COMMAND, '')}
+        {verdict === 'cached' && <a href="#/cache">See the reasons for its misses.</a>}
+      </>
+    ),
+  },
   { title: 'Requests', style: 'number', cell: ({ requests }) => requests.toLocaleString('en') },
 ];
 /** The verdicts that get a card, with the gains first. The other routes share a table. */

@@ -46,7 +46,11 @@ const TIERS: readonly Column<TierReport>[] = [
       bytes !== undefined && maxBytes ? <Meter value={bytes / maxBytes} /> : '–',
   },
   { title: 'Evictions', style: 'number', cell: ({ evictions }) => numberText(evictions) },
-  { title: 'Reads that hit', style: 'number', cell: ({ hits }) => orDash(hits, numberText) },
+];
+/** Only a second tier counts these. Hits in memory are counted by route. */
+const SECOND_TIERS: readonly Column<TierReport>[] = [
+  ...TIERS,
+  { title: 'Second-tier hits', style: 'number', cell: ({ hits }) => orDash(hits, numberText) },
   { title: 'Errors', style: 'number', cell: ({ errors }) => orDash(errors, numberText) },
 ];
 
@@ -137,7 +141,11 @@ export function CacheView(): VNode {
       {data && (
         <>
           <Card title="Tiers">
-            <Table columns={TIERS} rows={data.tiers} empty="No cache has been used yet." />
+            <Table
+              columns={data.tiers.some(({ hits }) => hits !== undefined) ? SECOND_TIERS : TIERS}
+              rows={data.tiers}
+              empty="No cache has been used yet."
+            />
           </Card>
           <div class="columns">
             <Card title="Hit ratio by route" hint="the ten busiest, since the start">

@@ -6,7 +6,7 @@ import { labelOf } from '../../src/operations/management/api/format.js';
 import type { Overview } from '../../src/operations/management/api/overview.js';
 import type { ObjectSummary, RelatedObjects } from '../../src/operations/management/api/routes.js';
 import { type Listed, ObjectList, type Row, TRAFFIC_COLUMNS } from '../components/object-list.js';
-import { Card, type Column, Empty, Failure, ObjectNames, Settings } from '../components/parts.js';
+import { Card, type Column, Empty, Failure, ObjectNames, Settings, Wrapping } from '../components/parts.js';
 import { ProblemList } from '../components/problem-list.js';
 import { QueueTable } from '../components/queue-table.js';
 import { TrafficCharts } from '../components/traffic-charts.js';
@@ -14,6 +14,7 @@ import type { Location } from '../data/location.js';
 import type { Theme } from '../data/theme.js';
 import { useJson } from '../data/use-polling.js';
 import type { TrafficById } from '../data/use-traffic.js';
+import { RouteList, type RoutesProps } from './routes.js';
 
 /** The states of endpoints change without a new revision. */
 const REFRESH_MS = 10_000;
@@ -64,7 +65,7 @@ export function ObjectsView({ kind, location, overview, traffic, theme }: Object
   const problems = overview.problems.filter(({ subject }) => isSelected(subject));
   return (
     <>
-      <h1>{id ? labelOf(id) : title}</h1>
+      <h1>{id ? <Wrapping text={labelOf(id)} /> : title}</h1>
       <Failure error={error} />
       {problems.length > 0 && <ProblemList problems={problems} total={problems.length} />}
       {data && id && selected.length === 0 && <Empty>The gateway does not use this {noun[0]}.</Empty>}
@@ -73,6 +74,7 @@ export function ObjectsView({ kind, location, overview, traffic, theme }: Object
         <Fragment key={item.id}>
           <Details item={item} kind={kind} id={id} />
           {kind === 'backends' && <TrafficCharts id={item.id} traffic={traffic} theme={theme} />}
+          {kind === 'gateways' && <GatewayRoutes gateway={item} {...{ overview, traffic, query }} />}
         </Fragment>
       ))}
       {data && !id && (
@@ -97,14 +99,35 @@ function Details({ item, kind, id }: { item: ObjectSummary; kind: keyof RelatedO
       <Card title={settings} hint={item.id === id ? '' : labelOf(item.id)}>
         {item.settings.length === 0 ? <p class="muted">None</p> : <Settings settings={item.settings} />}
       </Card>
-      <Card title={related}>
-        {item.relatedCount === 0 ? (
-          <p class="muted">None</p>
-        ) : (
-          <ObjectNames ids={item.related} total={item.relatedCount} />
-        )}
-      </Card>
+      {kind !== 'gateways' && (
+        <Card title={related}>
+          {item.relatedCount === 0 ? (
+            <p class="muted">None</p>
+          ) : (
+            <ObjectNames ids={item.related} total={item.relatedCount} />
+          )}
+        </Card>
+      )}
     </div>
+  );
+}
+
+/** The routes of a Gateway with their health and traffic, failing ones first. */
+function GatewayRoutes({
+  gateway: { related, relatedCount },
+  ...props
+}: { readonly gateway: ObjectSummary } & RoutesProps): VNode {
+  return (
+    <>
+      <h2>Routes</h2>
+      {relatedCount > related.length && (
+        <p class="notice">
+          These are {related.length} of {relatedCount.toLocaleString('en')} routes.{' '}
+          <a href="#/routes">See all routes.</a>
+        </p>
+      )}
+      <RouteList {...props} ids={related} />
+    </>
   );
 }
 

@@ -3,7 +3,7 @@ import type { VNode } from 'preact';
 import { labelOf } from '../../src/operations/management/api/format.js';
 import type { Overview } from '../../src/operations/management/api/overview.js';
 import type { RouteDetail } from '../../src/operations/management/api/routes.js';
-import { Failure } from '../components/parts.js';
+import { Failure, Wrapping } from '../components/parts.js';
 import { ProblemList } from '../components/problem-list.js';
 import { RuleFlow } from '../components/rule-flow.js';
 import { TrafficCharts, type TrafficProps } from '../components/traffic-charts.js';
@@ -26,7 +26,9 @@ export function RouteView({
   return (
     <>
       <div class="title">
-        <h1>{labelOf(id)}</h1>
+        <h1>
+          <Wrapping text={labelOf(id)} />
+        </h1>
         {hasRequests && (
           <a class="button" href={`#/tail?${new URLSearchParams({ route: id }).toString()}`}>
             Tail its requests

@@ -59,25 +59,37 @@ function some(items: readonly string[], most = 2): string {
   return items.slice(0, most).join(', ') + (items.length > most ? ` +${items.length - most}` : '');
 }
 
-export function RoutesView({
+export interface RoutesProps {
+  readonly overview: Overview;
+  readonly traffic: TrafficById | undefined;
+  readonly query: URLSearchParams;
+}
+
+export function RoutesView(props: RoutesProps): VNode {
+  return (
+    <>
+      <h1>Routes</h1>
+      <RouteList {...props} />
+    </>
+  );
+}
+
+/** All routes, or only those with the given `ids`. */
+export function RouteList({
   overview,
   traffic,
   query,
-}: {
-  overview: Overview;
-  traffic: TrafficById | undefined;
-  query: URLSearchParams;
-}): VNode {
+  ids,
+}: RoutesProps & { readonly ids?: readonly string[] }): VNode {
   const { data: served, error } = useJson<readonly RouteSummary[]>('routes', undefined, overview.revision);
   const routes = useMemo(() => listed(served ?? [], overview.problems), [served, overview.problemCount]);
   return (
     <>
-      <h1>Routes</h1>
       <Failure error={error} />
       {served && (
         <ObjectList
           noun={['route', 'routes']}
-          items={routes}
+          items={ids ? routes.filter(({ id }) => ids.includes(id)) : routes}
           columns={COLUMNS}
           empty="No routes yet. Attach an HTTPRoute to a Gateway, or create an Ingress."
           overview={overview}

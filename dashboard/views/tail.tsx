@@ -125,7 +125,7 @@ function Requests({ parameters, isPaused, columns, onToken }: RequestsProps): VN
   return (
     <div class="card tail">
       <p class="muted">
-        Newest first. Query values and headers are never shown.
+        Newest first<span class="phone">, at most 20</span>. Query values and headers are never shown.
         {dropped > 0 &&
           ` ${countText(dropped, 'request')} skipped by the rate limit; a filter narrows the stream.`}
       </p>

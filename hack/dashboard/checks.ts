@@ -128,12 +128,24 @@ export async function checkViews(session: Session): Promise<void> {
     await shows(page, 'tbody tr:first-child', 'error', 'default/storefront', /\d\/s/);
     await screenshot('routes');
     await page.getByRole('link', { name: 'default/storefront' }).click();
-    await shows(page, '.flow', 'listener https', 'shop.localhost', '10% of requests', /\d\/s/);
+    await shows(
+      page,
+      '.flow',
+      'listener https',
+      'shop.localhost',
+      '10% of requests',
+      /Backend total: [\d.]+\/s/,
+    );
     await shows(page, '.rule', '/reviews/*', 'default/shop-content', 'down-on-purpose', 'failing');
     await shows(page, '.rule .settings', 'handler: proxycache');
     await shows(page, '.chart[aria-label="Server errors"]', /[1-9][\d.]*% in the last/);
     await shows(page, '.chart[aria-label="Client errors"]', /% in the last/);
     await screenshot('route');
+  });
+  await check("a Gateway's page lists its routes, with the failing one first", async () => {
+    await open('gateways/Gateway/default/demo');
+    await shows(page, 'tbody tr:first-child', 'error', 'default/storefront');
+    await screenshot('gateway');
   });
   await check('the cache view shows hit ratios, remedies, objects and tiers', async () => {
     await open('cache');
@@ -170,14 +182,24 @@ async function checkForms({ page, gateway, check, open, screenshot }: Session): 
     await shows(page, 'h1', 'Overview');
     await page.getByRole('link', { name: 'Advice' }).click();
     await shows(page, '[role=status]', /Observing traffic: \d/);
+    // A route needs 200 samples for advice, however slowly the generated traffic runs.
+    const post = { host: 'blog.localhost', path: '/posts/0' };
+    for (let batch = 0; batch < 10; batch++)
+      await Promise.all(Array.from({ length: 20 }, () => sendRequest(gateway.ports.http, post)));
     await page.getByRole('button', { name: 'Stop and show advice' }).click();
-    await shows(page, 'main', 'Already has a cache policy');
+    await shows(page, 'tr:has(a[href="#/cache"])', 'Already has a cache policy');
+    await shows(page, '.advice', 'A cache would have served', 'kind: TricksterCachePolicy', 'name: blog');
     await screenshot('advice');
   });
   await check('the tail streams requests, and filters them', async () => {
     await open('tail');
     await shows(page, 'tbody', '/search?q=…', 'hit', 'refused');
     await screenshot('tail');
+    const times = await page.locator('td[data-title=Time]').allTextContents();
+    // The times have no date, so they jump back at midnight.
+    const isNewer = (time: string, i: number): boolean =>
+      time > (times[i - 1] ?? time) && !time.startsWith('23:59');
+    assert.deepEqual(times.filter(isNewer), []);
     await page.getByLabel('Status').fill('5xx');
     await page.keyboard.press('Enter');
     await shows(page, 'tbody tr:first-child', '503', '/reviews');
@@ -219,13 +241,17 @@ async function checkKeyboardAndThemes({ page, check, open, screenshot }: Session
     await screenshot('overview-dark');
     await page.getByRole('button', { name: 'Light theme' }).click();
   });
-  await check('a phone screen needs no horizontal scrolling', async () => {
+  await check('a phone screen needs no horizontal scrolling, and shows a short tail', async () => {
     const size = page.viewportSize() ?? { width: 0, height: 0 };
     await page.setViewportSize({ width: 390, height: 800 });
     await page.waitForFunction('document.documentElement.scrollWidth <= 390').catch(async () => {
       assert.equal(await page.evaluate('document.documentElement.scrollWidth'), 390);
     });
     await screenshot('overview-phone');
+    await open('tail');
+    await page.locator('tbody tr').nth(20).waitFor({ state: 'attached' });
+    assert.equal(await page.locator('tbody tr:visible').count(), 20);
+    await screenshot('tail-phone');
     await page.setViewportSize(size);
   });
 }
@@ -295,7 +321,7 @@ export async function checkLargeConfiguration({
 }: Session): Promise<void> {
   await check('5,000 routes appear without a reload, in pages, and can be searched', async () => {
     await open('routes');
-    const routes = Array.from({ length: 4_995 }, (_, i) =>
+    const routes = Array.from({ length: 4_994 }, (_, i) =>
       httpRoute(`team-${i}`, `team-${i}.localhost`, [rule('all', '/', [i === 7 ? 'absent' : 'web'])]),
     );
     gateway.writeObjects('many.yaml', k8s.yamlOf(routes));

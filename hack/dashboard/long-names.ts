@@ -70,6 +70,7 @@ export async function checkLongNames({ page, gateway, check, open, screenshot }:
     ['routes', 'routes', NAME],
     ['route', `routes/HTTPRoute/default/${NAME}-0`, 'request timeout: 7 s'],
     ['gateways', 'gateways', 'listener https'],
+    ['gateway', 'gateways/Gateway/default/demo', 'See all routes'],
     ['backends', 'backends', 'Endpoints'],
     ['policies', 'policies', 'maxTTL'],
     ['cache', 'cache', 'Tiers'],
@@ -91,6 +92,6 @@ export async function checkLongNames({ page, gateway, check, open, screenshot }:
   await check('removed routes and their problems disappear', async () => {
     gateway.writeObjects('many.yaml', '');
     await open('routes');
-    await shows(page, '[role=status]', /^5 routes/);
+    await shows(page, '[role=status]', /^6 routes/);
   });
 }

@@ -6,7 +6,12 @@
 import { safeForm } from '../../shared/ir/cache-sharing.js';
 import type { TrafficSample } from '../../shared/ir/traffic-sample.js';
 import type { Steps } from '../../shared/util/async/steps.js';
-import type { Obstacle, RouteAdvice, Savings } from '../management/api/advice.js';
+import {
+  type Obstacle,
+  type RouteAdvice,
+  type Savings,
+  SEE_CACHE_COMMAND,
+} from '../management/api/advice.js';
 import { percentText } from '../management/api/format.js';
 import { canListHeaders, objectPolicy, seriesPolicy } from './policy-text.js';
 import type { RouteTraffic } from './sample-store.js';
@@ -87,7 +92,7 @@ export function* adviseRoute(traffic: RouteTraffic, cacheBytes: number): Steps<R
     return {
       ...base,
       verdict: 'cached',
-      summary: `Already has a cache policy, with a hit ratio of ${percentText(hits / cachedRequests)}. The cache command lists the reasons for its misses.`,
+      summary: `Already has a cache policy, with a hit ratio of ${percentText(hits / cachedRequests)}. ${SEE_CACHE_COMMAND}`,
     };
   }
   if (atRandom.length < MIN_SAMPLES) {

@@ -54,3 +54,6 @@ export function remedyText({ remedy, gain = 0, whyNot }: Obstacle): string {
   if (remedy !== undefined) return `${remedy} gains ${(100 * gain).toFixed(1)} points`;
   return whyNot === undefined ? 'not cached' : `no remedy is suggested: ${whyNot}`;
 }
+
+/** Ends the summary of a route that is cached already. The dashboard shows a link instead. */
+export const SEE_CACHE_COMMAND = 'The cache command lists the reasons for its misses.';
