@@ -1,23 +1,45 @@
 /** `make demo`: the standalone sample and a small shop under generated traffic, to show the dashboard. */
 import { once } from 'node:events';
 
+import * as k8s from '../../test/support/manifests.js';
+import { hasModSecurity } from '../../test/support/modsecurity.js';
 import { DemoGateway } from './demo-gateway.js';
+import { shopFirewall } from './shop-objects.js';
 import { startTraffic } from './shop-traffic.js';
+
+/** Long enough for the 200 samples that advice needs. */
+const ADVICE_SECONDS = 30;
 
 const stopped = Promise.race(['SIGINT', 'SIGTERM'].map((signal) => once(process, signal)));
 const gateway = new DemoGateway();
+const hasFirewall = hasModSecurity();
 try {
   await gateway.addShop();
+  if (hasFirewall) gateway.writeObjects('shop-firewall.yaml', k8s.yamlOf([shopFirewall()]));
   await gateway.start();
   const stopTraffic = startTraffic(gateway.ports.http);
+  const url = gateway.dashboardUrl;
   console.log(`
-The sample is serving generated traffic. One backend is down on purpose.
+The sample is serving generated traffic.
 
-  Dashboard   ${gateway.dashboardUrl}
-  Objects     ${gateway.directory.at('objects')}  (edits apply at once)
+  A failing backend and its fix   ${url}
+  A blocked SQL injection         ${hasFirewall ? `${url}#/firewall` : 'needs the packages libmodsecurity3 and modsecurity-crs'}
+  Advice for an uncached route    ${url}#/advice  (after ${ADVICE_SECONDS} s)
+  The objects                     ${gateway.directory.at('objects')}  (edits apply at once)
 
 Press Ctrl-C to stop.`);
+  const observation = new AbortController();
+  // The observation lasts as long as this request. The dashboard then shows its result.
+  fetch(new URL(`../advise?for=${ADVICE_SECONDS}s`, url), { signal: observation.signal })
+    .then(async (response) => {
+      const text = await response.text();
+      if (!response.ok) throw new Error(text);
+    })
+    .catch((error: unknown) => {
+      if (!observation.signal.aborted) console.error('The observation for advice failed:', error);
+    });
   await stopped;
+  observation.abort();
   stopTraffic();
 } finally {
   await gateway.stop();

@@ -1,4 +1,4 @@
-/** The objects that `make demo` adds to the standalone sample: a shop with four routes, served by `shop-origin.ts`. */
+/** The objects that `make demo` adds to the standalone sample: a shop with five routes, served by `shop-origin.ts`. */
 
 import * as k8s from '../../test/support/manifests.js';
 
@@ -39,6 +39,8 @@ export function shopObjects(originPort: number, closedPort: number): readonly ob
       rule('products', '/products', ['catalog']),
     ]),
     httpRoute('checkout', 'api.localhost', [rule('orders', '/orders', ['checkout'])]),
+    // It has no cache policy, so that there is advice to show.
+    httpRoute('blog', 'blog.localhost', [rule('posts', '/', ['blog'])]),
     policy('TricksterCachePolicy', 'shop-content', ['storefront', 'assets', 'catalog'], {
       handler: 'proxycache',
       bypass: { requestCookies: 'RequirePublic' },
@@ -46,9 +48,14 @@ export function shopObjects(originPort: number, closedPort: number): readonly ob
     policy('TricksterTrafficPolicy', 'order-limit', ['checkout'], {
       rateLimits: [{ limit: 4, window: '1s' }],
     }),
-    ...['web', 'web-canary', 'assets', 'catalog', 'checkout'].map((name) =>
+    ...['web', 'web-canary', 'assets', 'catalog', 'checkout', 'blog'].map((name) =>
       k8s.serviceAt(`default/${name}`, originPort),
     ),
     k8s.serviceAt('default/down-on-purpose', closedPort),
   ];
+}
+
+/** Needs ModSecurity. Without it, the route would fail closed. */
+export function shopFirewall(): object {
+  return policy('TricksterTrafficPolicy', 'firewall', ['catalog'], { waf: {} });
 }

@@ -7,6 +7,7 @@ const RESOURCES: readonly (readonly [string, OutgoingHttpHeaders, number, number
   ['/images/', { 'cache-control': 'max-age=600', 'content-type': 'image/jpeg' }, 90_000, 6],
   ['/app.', { 'cache-control': 'max-age=3600' }, 240_000, 4],
   ['/products/', { 'cache-control': 'max-age=20' }, 2_400, 18],
+  ['/posts/', { 'cache-control': 'max-age=300' }, 28_000, 60],
   ['/search', {}, 9_000, 35],
   ['/account', { 'cache-control': 'private' }, 14_000, 22],
   ['/orders', {}, 300, 45],

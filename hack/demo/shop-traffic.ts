@@ -15,7 +15,14 @@ const MIX: readonly (readonly [number, string, () => string])[] = [
   [1, 'static.localhost', () => '/images/missing.png'],
   [18, 'api.localhost', () => `/products/${popular(60)}`],
   [4, 'api.localhost', () => `/search?q=item${popular(30)}`],
+  // An SQL injection, for the firewall.
+  [1, 'api.localhost', () => "/search?q=1'+or+'1'='1"],
   [3, 'api.localhost', () => '/orders'],
+  [
+    15,
+    'blog.localhost',
+    () => `/posts/${popular(40)}${Math.random() < 0.3 ? `?utm_source=mail-${popular(500)}` : ''}`,
+  ],
   [14, 'shop.localhost', () => (Math.random() < 0.5 ? '/' : `/category/${popular(8)}`)],
   [3, 'shop.localhost', () => '/account'],
   [2, 'shop.localhost', () => '/offers'],
