@@ -24,7 +24,6 @@ import { type IngressSettings, NGINX_CONTROLLER } from '../../control-plane/ingr
 import { loadClientOf } from '../../app/environment/client-library.js';
 import type { IngressOptions } from '../../options/sections/ingress.js';
 import { OperatorError } from '../../shared/util/errors.js';
-import { groupBy } from '../../shared/util/collections/collections.js';
 import { isRecord, recordsOf } from '../../shared/util/is-record.js';
 import { ROUTE_KINDS } from '../migrate/attachments.js';
 import { describe, type SourceObject } from '../migrate/conversion.js';
@@ -179,7 +178,7 @@ async function readMiddlewares(
 /** Adds what the gateway would refuse in the routes and policies of each Ingress that is not known to be closed. */
 function withFaults(migration: Migration, cluster: ClusterSnapshot, options: Options): Migration {
   const printed = new Map(migration.objects.map((object) => [describe(object), object]));
-  const faults = groupBy(
+  const faults = Map.groupBy(
     findConvertedFaults(migration.objects, cluster, options).flatMap((fault) =>
       [fault.object, ...targetsOf(printed.get(fault.object))].map((route) => ({ ...fault, route })),
     ),

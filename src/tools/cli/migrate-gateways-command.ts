@@ -10,7 +10,6 @@ import type { FilesState } from '../../control-plane/files/files-state.js';
 import { omittedObjects } from '../../control-plane/files/omitted-objects.js';
 import { readFiles, STANDARD_INPUT } from '../../control-plane/files/read-files.js';
 import type { Options } from '../../options/options.js';
-import { groupBy } from '../../shared/util/collections/collections.js';
 import { isRecord } from '../../shared/util/is-record.js';
 import {
   type ConversionFinding,
@@ -125,7 +124,7 @@ export function convertGateways(
   const blocking = isUnclear ? state.problems : omitted.filter(preventsConversion);
   const problems = [
     ...blocking.map(formatProblem),
-    ...[...groupBy(sources, (source) => `${describe(source)} of ${source.apiVersion}`)]
+    ...[...Map.groupBy(sources, (source) => `${describe(source)} of ${source.apiVersion}`)]
       .filter(([, [first, ...others]]) => others.some(({ spec }) => !isDeepStrictEqual(spec, first?.spec)))
       .map(([name]) => `${name} is defined twice: pass the files of one cluster`),
   ];
@@ -219,7 +218,7 @@ export function describeFinding({ object, message, isClosed }: ConversionFinding
 }
 
 function summarize({ objects, findings, gateways, routes, ingressRoutes }: GatewayMigration): string {
-  const kinds = [...groupBy(objects, ({ kind }) => String(kind))].map(
+  const kinds = [...Map.groupBy(objects, ({ kind }) => String(kind))].map(
     ([kind, { length }]) => `${String(length)} ${kind}`,
   );
   const closed = findings.filter(({ isClosed }) => isClosed).length;

@@ -1,6 +1,5 @@
 import type { Finding } from '../../control-plane/ingress/migrate/finding.js';
 import type { Migration } from '../../control-plane/ingress/migrate/migrate-ingresses.js';
-import { groupBy } from '../../shared/util/collections/collections.js';
 import { count } from './left-alone.js';
 
 /** One line for each thing that the user must know or do. */
@@ -27,7 +26,7 @@ function describeLostHttps(hosts: readonly string[]): string {
 /** One line: what came of what. */
 export function summarize(migration: Migration): string {
   const { objects, served, others } = migration;
-  const kinds = [...groupBy(objects, ({ kind }) => kind)].map(
+  const kinds = [...Map.groupBy(objects, ({ kind }) => kind)].map(
     ([kind, { length }]) => `${String(length)} ${kind}`,
   );
   const { closed, different } = readinessOf(migration);
@@ -75,7 +74,7 @@ function readinessOf({ served }: Migration): Readonly<Record<'ready' | 'differen
 }
 
 function obstacles(findings: readonly Finding[]): readonly string[] {
-  const counts = [...groupBy(findings, ({ what }) => what.replace(/\[\d+\]/g, '[]'))]
+  const counts = [...Map.groupBy(findings, ({ what }) => what.replace(/\[\d+\]/g, '[]'))]
     .map(([what, { length }]) => [what, length] as const)
     .sort(([a, x], [b, y]) => y - x || a.localeCompare(b, 'en'));
   if (counts.length === 0) return [];

@@ -3,7 +3,6 @@ import { keyOf } from '../../control-plane/apis/meta.js';
 import type { MigratedIngress, Migration } from '../../control-plane/ingress/migrate/migrate-ingresses.js';
 import type { IngressSettings } from '../../control-plane/ingress/settings.js';
 import type { PlannedEvent } from '../../control-plane/planning/events.js';
-import { groupBy } from '../../shared/util/collections/collections.js';
 import { count } from './left-alone.js';
 import { type ObjectProblem, plannedProblems } from '../../control-plane/planning/planned-problems.js';
 import type { StrictDifference } from './strict-differences.js';
@@ -33,8 +32,8 @@ export function readinessTable(
     [],
     events.filter(({ reason }) => reason !== 'TLSSecret'),
   ).filter(({ reference }) => reference?.state !== 'absent');
-  const faults = groupBy(all, ({ object }) => `${object.kind} ${object.namespace}/${object.name}`);
-  const byIngress = groupBy(ofStrict, ({ ingress }) => ingress);
+  const faults = Map.groupBy(all, ({ object }) => `${object.kind} ${object.namespace}/${object.name}`);
+  const byIngress = Map.groupBy(ofStrict, ({ ingress }) => ingress);
   const rows = migration.served
     .map((one) => toRow(one, faults.get(`Ingress ${keyOf(one.ingress)}`) ?? [], settings))
     .map((row) => withStrictDifferences(row, byIngress.get(row.name) ?? [], settings))

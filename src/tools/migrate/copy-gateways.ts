@@ -4,7 +4,6 @@ import { HTTP3_ANNOTATION, type Gateway } from '../../control-plane/apis/gateway
 import type { LocalObjectReference } from '../../control-plane/apis/gateway/references.js';
 import { roleOfKey } from '../../control-plane/graph/addresses/load-balancer-keys.js';
 import { isPrivate, reachesOf } from '../../control-plane/graph/addresses/load-balancer-reach.js';
-import { groupBy } from '../../shared/util/collections/collections.js';
 import { type Attachments, copyName, type OwnedListener, type Parent } from './attachments.js';
 import {
   Conversion,
@@ -51,9 +50,9 @@ export function copyGateways(workspace: Workspace, attachments: Attachments): re
       implementation: implementationOf(owned.gateway, workspace),
     };
   });
-  for (const [gateway, listeners] of groupBy(converted, (one) => one.gateway)) {
+  for (const [gateway, listeners] of Map.groupBy(converted, (one) => one.gateway)) {
     copyGateway(workspace, gateway, listeners);
-    for (const [owner, own] of groupBy(listeners, (one) => one.owner))
+    for (const [owner, own] of Map.groupBy(listeners, (one) => one.owner))
       if (owner.kind === 'ListenerSet') {
         const parentRef = { ...owner.spec.parentRef, name: copyName(gateway) };
         workspace.add({ ...headOf(owner), spec: { parentRef, listeners: own.map(copyListener) } });
@@ -123,7 +122,7 @@ function clientValidations(
   listeners: readonly ConvertedListener[],
 ): readonly Fields[] | undefined {
   const secure = listeners.filter(({ listener }) => listener.protocol === 'HTTPS');
-  const validations = [...groupBy(secure, ({ listener }) => listener.port)].flatMap(([port, own]) => {
+  const validations = [...Map.groupBy(secure, ({ listener }) => listener.port)].flatMap(([port, own]) => {
     const caCertificateRefs = own[0]?.clientAuthorities;
     const isUniform =
       new Set(own.map(({ clientAuthorities }) => JSON.stringify(clientAuthorities))).size === 1;

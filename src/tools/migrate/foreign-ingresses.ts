@@ -19,7 +19,6 @@ import type {
   PlainObject,
 } from '../../control-plane/ingress/migrate/migrate-ingresses.js';
 import { textPrefixPattern } from '../../shared/formats/http/text-prefix.js';
-import { groupBy } from '../../shared/util/collections/collections.js';
 import { isRecord } from '../../shared/util/is-record.js';
 import { Attachments } from './attachments.js';
 import {
@@ -91,7 +90,7 @@ export function convertForeignIngresses(
       metadata: { name: metadata.name, namespace: metadata.namespace ?? '' },
     });
   const known = new Set(workspace.objects.keys());
-  const drafts = [...groupBy(migration.served, ({ className }) => className)].flatMap(
+  const drafts = [...Map.groupBy(migration.served, ({ className }) => className)].flatMap(
     ([className, members]) => {
       const source = sourceOfClass(members, cluster, settings.controllerName);
       const environment = environmentOf(className, migration, workspace, source);
@@ -292,7 +291,7 @@ function compareWithOtherRouters(
   cluster: ClusterSnapshot,
   sources: readonly SourceObject[],
 ): void {
-  for (const members of groupBy(drafts, ({ served }) => served.className).values()) {
+  for (const members of Map.groupBy(drafts, ({ served }) => served.className).values()) {
     const others = otherRouters(
       cluster,
       sources,

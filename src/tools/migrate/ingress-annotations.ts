@@ -36,7 +36,6 @@ import {
 import type { Finding } from '../../control-plane/ingress/migrate/finding.js';
 import type { MigratedIngress } from '../../control-plane/ingress/migrate/migrate-ingresses.js';
 import { NGINX_CONTROLLER } from '../../control-plane/ingress/settings.js';
-import { groupBy } from '../../shared/util/collections/collections.js';
 
 /**
  * - `own`, `nginx`: this gateway and ingress-nginx, which ignore the annotations of other controllers
@@ -75,7 +74,7 @@ export function sourceOfClass(
 
 /** Adds the missing IngressClasses. One counts as a class of ingress-nginx unless its Ingresses have no use for that. */
 export function withForeignClasses(cluster: ClusterSnapshot): ClusterSnapshot {
-  const byClass = groupBy(cluster.Ingress.values(), (ingress) => classNameOf(ingress) ?? USUAL_CLASS);
+  const byClass = Map.groupBy(cluster.Ingress.values(), (ingress) => classNameOf(ingress) ?? USUAL_CLASS);
   return withMissingClasses(cluster, (name) => {
     const ingresses = byClass.get(name) ?? [];
     return guessController(ingresses) && !usesNginx(ingresses)

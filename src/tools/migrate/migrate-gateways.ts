@@ -15,7 +15,7 @@ import {
   ignoresPolicy,
   referenceTo,
 } from '../../control-plane/graph/policies/foreign/foreign-targets.js';
-import { groupBy, sortedBy } from '../../shared/util/collections/collections.js';
+import { sortedBy } from '../../shared/util/collections/collections.js';
 import { Attachments, copyName, type Route, ROUTE_KINDS, type RouteAttachment } from './attachments.js';
 import {
   compact,
@@ -145,7 +145,7 @@ function copyRoutes(
   );
   const final = variants.map((variant) => ({ ...variant, rules: ranked.get(variant) ?? variant.rules }));
   return new Map(
-    [...groupBy(final, ({ route }) => route)].map(([route, own]) => [
+    [...Map.groupBy(final, ({ route }) => route)].map(([route, own]) => [
       describe(route),
       copyRoute(own, { ...environment, route }),
     ]),
@@ -173,7 +173,7 @@ function copyRoute(variants: readonly Variant[], environment: RouteEnvironment):
   const { workspace, route } = environment;
   const attached = variants.map(({ attachment }) => attachment);
   const isHttp = route.kind === 'HTTPRoute' || route.kind === 'GRPCRoute';
-  return [...groupBy(variants, (variant) => JSON.stringify(variant.rules)).values()].flatMap((group) => {
+  return [...Map.groupBy(variants, (variant) => JSON.stringify(variant.rules)).values()].flatMap((group) => {
     const converted = group[0]?.rules ?? [];
     if (!isHttp && converted.some(({ isClosed }) => isClosed)) {
       workspace.report(route, 'is not copied to the listeners on which its access is restricted', true);
@@ -200,7 +200,7 @@ function copyRoute(variants: readonly Variant[], environment: RouteEnvironment):
 
 /** A reference to a whole Gateway is split into its listeners if the route differs among them. */
 function parentRefsOf(own: readonly RouteAttachment[], all: readonly RouteAttachment[]): readonly Fields[] {
-  return [...groupBy(own, ({ ref }) => ref)].flatMap(([ref, attachments]) => {
+  return [...Map.groupBy(own, ({ ref }) => ref)].flatMap(([ref, attachments]) => {
     const isWhole = attachments.length === all.filter((one) => one.ref === ref).length;
     return (isWhole ? attachments.slice(0, 1) : attachments).map(({ owner, listener }) => ({
       ...ref,

@@ -1,4 +1,3 @@
-import { groupBy } from '../../shared/util/collections/collections.js';
 import type { Fields, NamespacedObject, Workspace } from './conversion.js';
 import type { ConvertedRule } from './convert-rule.js';
 
@@ -14,7 +13,7 @@ export function addRulePolicies(
     while (taken.has(free)) free += '-x';
     return typeof name === 'string' ? name : free;
   });
-  const groups = groupBy(converted.entries(), ([index, { policies, hasOwnCounters, counters = index }]) =>
+  const groups = Map.groupBy(converted.entries(), ([index, { policies, hasOwnCounters, counters = index }]) =>
     JSON.stringify([policies, hasOwnCounters === true && counters]),
   );
   const target = { kind, name: metadata.name };

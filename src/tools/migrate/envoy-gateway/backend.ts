@@ -4,7 +4,6 @@ import { createHash } from 'node:crypto';
 import { isIP } from 'node:net';
 
 import { GATEWAY_GROUP } from '../../../control-plane/apis/groups.js';
-import { groupBy } from '../../../shared/util/collections/collections.js';
 import { recordsOf } from '../../../shared/util/is-record.js';
 import { type Conversion, ENVOY_GROUP, nonEmpty, problemOf } from '../conversion.js';
 import { addServiceTls, type BackendTls, SKIP_VERIFY } from '../service-tls.js';
@@ -188,7 +187,7 @@ function serviceFor(
     appProtocol: isHttp2 ? 'kubernetes.io/h2c' : undefined,
   };
   workspace.add({ apiVersion: 'v1', kind: 'Service', metadata, spec: { ports: [{ ...servicePort, port }] } });
-  const slices = groupBy(endpoints, (one) => `ipv${String(isIP(one.address))}-${String(one.port)}`);
+  const slices = Map.groupBy(endpoints, (one) => `ipv${String(isIP(one.address))}-${String(one.port)}`);
   for (const [suffix, own] of slices)
     workspace.add({
       apiVersion: 'discovery.k8s.io/v1',

@@ -10,7 +10,6 @@ import type { HttpRouteRule } from '../../../control-plane/apis/gateway/http-rou
 import { hostnameChain, intersectHostnames } from '../../../control-plane/graph/references/hostname.js';
 import { textPrefixOf } from '../../../shared/formats/http/text-prefix.js';
 import { compileWholeText, type WholeTextRegex } from '../../../shared/formats/regex/metered-regex.js';
-import { groupBy } from '../../../shared/util/collections/collections.js';
 import { describe, type NamespacedObject } from '../conversion.js';
 import { escapeRegex, literalStartOf } from '../regex-snippets.js';
 
@@ -69,7 +68,7 @@ export function keepPrecedence(
   sharesHosts: boolean,
 ): ReadonlyMap<RankedRule, Ranking> {
   const rankings = new Map<RankedRule, Ranking>();
-  for (const competing of groupBy(rules, ({ entryPoint }) => entryPoint).values()) {
+  for (const competing of Map.groupBy(rules, ({ entryPoint }) => entryPoint).values()) {
     const entries = new Map(competing.map((rule) => [rule, entriesOf(rule)]));
     const rivalsOf = indexByHost([...entries.values()].flat());
     rewritePatterns([...entries.values()].flat(), rivalsOf);
@@ -111,7 +110,7 @@ function entriesOf(rule: RankedRule): readonly Entry[] {
 
 /** Returns a function that finds the entries whose hostnames cover that of an entry, or are covered by it. */
 function indexByHost(entries: readonly Entry[]): (entry: Entry) => readonly Entry[] {
-  const byHost = groupBy(entries, ({ host }) => host);
+  const byHost = Map.groupBy(entries, ({ host }) => host);
   const overlapping = (host: string): readonly string[] =>
     host === '' || host.startsWith('*.')
       ? [...byHost.keys()].filter((other) => intersectHostnames(host, other) !== undefined)
@@ -127,7 +126,7 @@ function rewritePatterns(entries: readonly Entry[], rivalsOf: (entry: Entry) => 
   const patterns = entries
     .filter(({ copy }) => isPattern(copy.match))
     .toSorted((a, b) => a.priority - b.priority);
-  for (const [copy, own] of groupBy(patterns, (entry) => entry.copy)) {
+  for (const [copy, own] of Map.groupBy(patterns, (entry) => entry.copy)) {
     const neighbors = own.map((entry) =>
       rivalsOf(entry).filter((rival) => isSameTable(rival, entry) && mayOverlap(rival, entry)),
     );
