@@ -10,6 +10,17 @@ import { startTraffic } from './shop-traffic.js';
 /** Long enough for the 200 samples that advice needs. */
 const ADVICE_SECONDS = 30;
 
+/** The dashboard shows the result. A busy machine may send too few requests in one observation. */
+async function observeUntilAdvised(dashboardUrl: string, signal: AbortSignal): Promise<void> {
+  for (let text = ''; !text.includes('kind: TricksterCachePolicy');) {
+    const response = await fetch(new URL(`../advise?for=${ADVICE_SECONDS}s`, dashboardUrl), { signal });
+    text = await response.text();
+    // 409: a user has started an observation in the dashboard.
+    if (response.status === 409) return;
+    if (!response.ok) throw new Error(text);
+  }
+}
+
 const stopped = Promise.race(['SIGINT', 'SIGTERM'].map((signal) => once(process, signal)));
 const gateway = new DemoGateway();
 const hasFirewall = hasModSecurity();
@@ -29,15 +40,9 @@ The sample is serving generated traffic.
 
 Press Ctrl-C to stop.`);
   const observation = new AbortController();
-  // The observation lasts as long as this request. The dashboard then shows its result.
-  fetch(new URL(`../advise?for=${ADVICE_SECONDS}s`, url), { signal: observation.signal })
-    .then(async (response) => {
-      const text = await response.text();
-      if (!response.ok) throw new Error(text);
-    })
-    .catch((error: unknown) => {
-      if (!observation.signal.aborted) console.error('The observation for advice failed:', error);
-    });
+  observeUntilAdvised(url, observation.signal).catch((error: unknown) => {
+    if (!observation.signal.aborted) console.error('The observation for advice failed:', error);
+  });
   await stopped;
   observation.abort();
   stopTraffic();
