@@ -77,7 +77,7 @@ export function orderWarningsOf(configuration: ProxyConfiguration): readonly Ord
         ...responsesBeforeLogin(rule, controlOf),
       ])
         warn(routeId(key), `spec.rules[${rule.index}]`, message);
-      for (const [severity, message] of editsBeforeGuards(rule, controlOf))
+      for (const [severity, message] of [...editsBeforeGuards(rule, controlOf), ...prechecks(rule, controlOf)])
         warn(routeId(key), `spec.rules[${rule.index}]`, message, severity);
     }
   for (const id of listenerSetsBeforeFilters(configuration))
@@ -111,6 +111,19 @@ function responsesBeforeLogin(rule: HttpRule, controlOf: ControlOf): readonly st
         .some((one) => authenticates(one) && !(isControl(one) && one.isSelfContained === true))
       ? `runs ${titleOf(filter)} as a precheck before authentication, so its own responses need no login. Attach the filter and the authentication at the same level`
       : [];
+  });
+}
+
+function prechecks(rule: HttpRule, controlOf: ControlOf): readonly Finding[] {
+  return controlsOf(stepsOf(rule)).flatMap((step): readonly Finding[] => {
+    const filter = step.precheck === 'verdict' && requestFilter(step, controlOf);
+    if (!filter) return [];
+    return [
+      [
+        'note',
+        `runs ${titleOf(filter)} as a precheck. This can open access: less trusted guards cannot deny or clear a value that a precheck deletes, even if the filter passes it on under another name. Move such a check to the filter's policy`,
+      ],
+    ];
   });
 }
 

@@ -175,6 +175,11 @@ describe('steps that see other data than expected', () => {
     }
   });
 
+  it('validate notes that later guards do not see what a precheck deletes', () => {
+    const { text } = validate([route(AUTH), policy(FILTERS, 'kind: Gateway, name: web')]);
+    expect(text).to.match(/note: .*default\/f as a precheck.*cannot deny or clear/);
+  });
+
   it('validate warns about the headers of a cache policy that the service receives', () => {
     const { text, exitCode } = validate([
       route(AUTH.replace('http: {', 'http: {allowedHeaders: [X-Key, X-Tenant], ')),
