@@ -26,7 +26,8 @@ export function withFieldsOf<T extends WithMessage<ProblemRecord>>(
   const { ingress, hosts } = served;
   const paths = hosts[host]?.paths ?? [];
   const fieldOf = (rule: number, backend: string | undefined): string => {
-    // The rules after those of the paths are the default backend, or else copies of them for redirects and canaries.
+    // A route has one rule for each path of the host, in order. The next rule serves the default backend.
+    // Further rules are copies for redirects and canaries, whose path is known only if the host has just one.
     if (rule === paths.length && ingress.spec.defaultBackend) return 'spec.defaultBackend';
     const path = paths[rule] ?? (paths.length === 1 ? paths[0] : undefined);
     return path ? `${path.field}${backend === undefined ? '' : '.backend'}` : 'spec.rules';

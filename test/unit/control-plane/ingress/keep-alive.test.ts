@@ -27,7 +27,7 @@ for (const [name, value] of Object.entries({
       expect(isSingleUse(closing, 'http')).to.equal(true);
     });
 
-    it('leaves it on for HTTP/2, however that is selected', () => {
+    it('leaves keep-alive on for HTTP/2, whichever setting selects that protocol', () => {
       expect([
         isSingleUse({ ...closing, 'backend-protocol': 'GRPC' }, 'http'),
         isSingleUse(closing, 'kubernetes.io/h2c'),

@@ -20,7 +20,7 @@ const RECOMMENDED_FILE = '/etc/nginx/modsecurity/modsecurity.conf';
  */
 const CORE_RULE_SET =
   /^\/etc\/nginx\/owasp-modsecurity-crs\/(?:nginx-modsecurity|crs-setup|rules\/(?:(?:REQUEST-|RESPONSE-)?\*|(?:REQUEST|RESPONSE)-(?!900|999)9\d\d[A-Z\d.-]+))\.conf$/;
-/** The rules of the recommended file that select the parsers for XML and JSON. */
+/** The rules of ingress-nginx's modsecurity.conf that select the parsers for XML and JSON. */
 const PARSER_RULES = [200_000, 200_001];
 
 /** What the directives of the snippets have set so far. */
@@ -173,7 +173,7 @@ function toSpec(settings: Settings, written: string): WafSpec {
   };
 }
 
-/** ModSecurity itself has no limits. The defaults of a policy are those of the recommended file. */
+/** ModSecurity itself has no limits. The defaults of a policy are those of ingress-nginx's modsecurity.conf. */
 function withLimits(settings: Settings): Settings {
   if (settings.hasRecommendedFile || settings.engine !== 'on') return settings;
   const { bodyLimit = Infinity, noFilesLimit = bodyLimit } = settings;

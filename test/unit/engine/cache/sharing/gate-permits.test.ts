@@ -278,7 +278,7 @@ describe('the permission to serve', () => {
     expect(grounds).to.deep.equal([undefined, 'revalidate-behind']);
   });
 
-  it('is given in an outage for a whole page without a lifetime in place of a fragment, but not the reverse', () => {
+  it('is given in an outage for a stale page if htmx requests a fragment, but never for a fragment if the page is requested', () => {
     const [fields, headers] = [headersOf('stale-if-error=60'), { 'hx-request': 'true' }];
     const htmx = requesterOf(new FakeExchange({ headers }));
     const part = objectOf(fields, { terms: termsOf(fields, { requester: htmx }) });
@@ -339,7 +339,7 @@ describe('the permission to serve', () => {
       );
     });
 
-  it('is given only on errors for the immutable fallback page of an old version', () => {
+  it('is given only on errors for HTML from a backend version that no longer runs, even if it is marked immutable', () => {
     const fields = headersOf(`${FRESH}, immutable`, 'content-type', 'text/html');
     const terms = { ...objectOf(fields).response.terms, version: 'old' };
     const plan = { policy: CACHING_POLICY, rules: RULES, scope: SCOPE, upstream: { versions: ['new'] } };
@@ -383,7 +383,7 @@ describe('after a rollout', () => {
     expect(['old', 'new', undefined].map(isKept)).to.deep.equal([true, false, false]);
   });
 
-  it("a canary's response is served until its version leaves, and no 404 is served beside a canary", () => {
+  it("a canary's response is served only while its version runs, and no cached 404 is served while the rule has a canary", () => {
     const isServed = (stored: StoredObject, versions: string[]) => {
       const request = requestOf({ plan: { ...plan, siblings: [{ key: 'canary', versions }] } });
       return servingGate.permitHit(request, stored, 1) !== undefined;

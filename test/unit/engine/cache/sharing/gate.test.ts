@@ -206,7 +206,7 @@ describe('a step that hides a header from the cache', () => {
     expect(harness.send({}, backend).body).to.equal('page');
   });
 
-  it('differs from strip.cookies, whose removed cookies select no variant', () => {
+  it('with Vary: Cookie, requests share a response if they differ only in a cookie that strip.cookies removes', () => {
     const harness = new CacheHarness({ policy: { stripCookies: ['_ga'] } });
     harness.sendRequest(
       { headers: { cookie: '_ga=1; lang=de' } },

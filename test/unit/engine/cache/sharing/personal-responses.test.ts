@@ -211,7 +211,7 @@ describe('a response without a lifetime', () => {
     expect(harness.pending).to.have.length(3);
   });
 
-  it('is fetched in slices for anonymous requests after a personal one', () => {
+  it('makes later requests with credentials fetch only their own range, while anonymous ones still fetch a whole slice', () => {
     const harness = new CacheHarness();
     const headers = { etag: '"1"', 'content-range': 'bytes 0-65535/200000' };
     harness.sendRequest(

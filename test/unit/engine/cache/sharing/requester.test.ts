@@ -196,7 +196,7 @@ describe('a requester', () => {
     ]).to.deep.equal([undefined, 'authorization', 'x-key']);
   });
 
-  it('stays personal if a step removes every cookie but an excepted one', () => {
+  it('is not anonymous if a step removes the session cookie and leaves only one of exceptCookies', () => {
     const exchange = requestBy(undefined, { cookie: 'theme=dark; sid=ann' });
     exchange.request.fields.set('cookie', 'theme=dark');
     const rules = new RequesterRules({ ...CACHING_POLICY, bypassExceptCookies: ['theme'] });

@@ -79,7 +79,7 @@ describe('the tenant of a query', () => {
     { ann: 'x-role' },
     { 'x-original-uri': '/team/' },
   ])
-    it(`includes ${JSON.stringify(headers)}, which only resembles an implied header`, () => {
+    it(`includes ${JSON.stringify(headers)}, because the caller's identity does not determine that header and value`, () => {
       const caller = { identity: ['x-user', 'ann', 'x-role', 'guest'] };
       expect(tenantOf({ caller, headers }).tenant?.headers).to.deep.equal(Object.entries(headers));
     });
