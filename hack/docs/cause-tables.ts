@@ -12,12 +12,11 @@ export function causeTables(table: Table): string {
       const rows = Object.entries(causes)
         .toSorted(([, a], [, b]) => (a.status ?? 999) - (b.status ?? 999))
         .map(([id, { status, text, fix }]) => [
-          String(status ?? '–'),
-          `\`${id}\``,
+          status === undefined ? `\`${id}\`` : `\`${id}\` (${status})`,
           cell(sentence(text)),
           cell(fix),
         ]);
-      return `## ${area}\n\n${table(['Status', 'Cause', 'What happened', 'Fix'], rows)}`;
+      return `## ${area}\n\n${table(['Cause', 'What happened', 'Fix'], rows)}`;
     })
     .join('\n\n');
 }

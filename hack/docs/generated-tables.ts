@@ -20,7 +20,7 @@ import { TricksterTrafficPolicySchema } from '../../src/control-plane/apis/polic
 import { RESPONSE_REASONS } from '../../src/shared/ir/cache-reasons.js';
 import { causeTables, proxyErrorTable } from './cause-tables.js';
 import { fieldRows } from './field-rows.js';
-import { liveKeys, optionRows, withoutRepeatedSection } from './option-rows.js';
+import { liveKeys, optionRows, withoutRepetitions } from './option-rows.js';
 import { SETTINGS_HEAD, settingsRows } from './settings-table.js';
 
 interface Boundary {
@@ -43,7 +43,7 @@ export const GENERATED_TABLES: Readonly<Record<string, Readonly<Record<string, (
     options: () =>
       table(
         ['Key', 'Default', 'Meaning'],
-        withoutRepeatedSection(optionRows(OptionsSchema)).map((row) => [
+        withoutRepetitions(optionRows(OptionsSchema)).map((row) => [
           `\`${row.key}\``,
           row.default,
           linkedFromDocs(row.meaning),
@@ -92,8 +92,6 @@ export const GENERATED_TABLES: Readonly<Record<string, Readonly<Record<string, (
   'docs/reference/proxy-status.md': { 'error types': () => proxyErrorTable(table) },
   'ARCHITECTURE.md': {
     layers: () => boundaries(BOUNDARIES.layers),
-  },
-  'docs/internals/data-plane.md': {
     'engine folders': () =>
       table(
         ['Folder', 'Purpose'],
