@@ -77,7 +77,10 @@ export function orderWarningsOf(configuration: ProxyConfiguration): readonly Ord
         ...responsesBeforeLogin(rule, controlOf),
       ])
         warn(routeId(key), `spec.rules[${rule.index}]`, message);
-      for (const [severity, message] of [...editsBeforeGuards(rule, controlOf), ...prechecks(rule, controlOf)])
+      for (const [severity, message] of [
+        ...editsBeforeGuards(rule, controlOf),
+        ...prechecks(rule, controlOf),
+      ])
         warn(routeId(key), `spec.rules[${rule.index}]`, message, severity);
     }
   for (const id of listenerSetsBeforeFilters(configuration))
@@ -115,7 +118,8 @@ function responsesBeforeLogin(rule: HttpRule, controlOf: ControlOf): readonly st
 }
 
 function prechecks(rule: HttpRule, controlOf: ControlOf): readonly Finding[] {
-  return controlsOf(stepsOf(rule)).flatMap((step): readonly Finding[] => {
+  const steps = stepsOf(rule);
+  return steps.filter(isPrecheck).flatMap((step): readonly Finding[] => {
     const filter = step.precheck === 'verdict' && requestFilter(step, controlOf);
     if (!filter) return [];
     return [
