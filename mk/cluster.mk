@@ -30,6 +30,7 @@ e2e: build cluster helm ## deploy and test the product in a test cluster; CASES=
 
 .PHONY: procedures
 procedures: build cluster helm ## follow the manual's procedures on installations that are in use; CASES=…
+	@[ -n "$$CASES" ] || test/e2e/procedures/check-components.sh
 	@$(TSX) test/e2e/runner/main.ts procedures
 
 ##@ Other programs
