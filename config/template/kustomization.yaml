@@ -1,5 +1,5 @@
 # Your installation; see docs/getting-started/install.md. Edit nothing in base/, which every upgrade overwrites.
-# Repeat no key: kustomize ignores the earlier one without a warning.
+# Repeat no key: kustomize ignores one of the two without a warning.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
