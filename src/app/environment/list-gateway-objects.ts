@@ -34,12 +34,16 @@ const ofTraefik = (...plurals: readonly string[]): readonly string[] =>
 const MIDDLEWARES = ofTraefik('middlewares');
 const INGRESS_ROUTES = ofTraefik('ingressroutes', 'ingressroutetcps', 'ingressrouteudps');
 
-/** Read only if the cluster has IngressRoutes, whose hosts Traefik's Ingresses may share. */
-const OF_INGRESS_ROUTES = [
-  ...ofTraefik('middlewaretcps', 'serverstransports', 'tlsoptions', 'tlsstores', 'traefikservices'),
-  'ingresses.networking.k8s.io',
-  'ingressclasses.networking.k8s.io',
-];
+/** Read only if the cluster has IngressRoutes. */
+const OF_INGRESS_ROUTES = ofTraefik(
+  'middlewaretcps',
+  'serverstransports',
+  'tlsoptions',
+  'tlsstores',
+  'traefikservices',
+);
+/** Required beside IngressRoutes, because an Ingress of Traefik may restrict a part of their hosts. */
+const INGRESSES = ['ingresses.networking.k8s.io', 'ingressclasses.networking.k8s.io'];
 
 /** As `plural.group`. */
 const RESOURCES = [
@@ -80,7 +84,9 @@ export async function listGatewayObjects(
     const hasIngressRoutes = listed.some((one) => textAt(one, 'kind')?.startsWith('IngressRoute') === true);
     const objects = [
       ...listed,
-      ...(hasIngressRoutes ? await listResources(client, OF_INGRESS_ROUTES, forbidden) : []),
+      ...(hasIngressRoutes
+        ? await listResources(client, [...OF_INGRESS_ROUTES, ...INGRESSES], forbidden)
+        : []),
     ];
     const configMaps = await Promise.all(
       [...new Set(objects.flatMap(configMapPathsOf))].map((path) => ifFound(client.get(path))),

@@ -280,7 +280,8 @@ describe('migrate --gateways', () => {
       const metadata = { ...(route['metadata'] as Fields), annotations: { 'konghq.com/plugins': 'keys' } };
       install('gateway.networking.k8s.io/v1', { gateways: edge(), httproutes: { ...route, metadata } });
       install(`${GROUP}/v1alpha1`, { securitypolicies: DENY });
-      api.plan(({ path }) => path.endsWith('/ingressroutes'), { status: 403 }, 9);
+      let forbidden = '/ingressroutes';
+      api.plan(({ path }) => path.endsWith(forbidden), { status: 403 }, 9);
       install('traefik.io/v1alpha1', {
         ingressroutes: k8s.manifest('IngressRoute traefik.io/v1alpha1', 'shop/a', {}),
       });
@@ -291,6 +292,9 @@ describe('migrate --gateways', () => {
         .and.not.to.match(/CLOSED.*konghq/);
       expect(stderr).to.include('NOT READ  ingressroutes.traefik.io').and.not.to.include('more than once');
       expect(stdout).to.include('name: deny-trickster').and.to.include('gatewayClassName: mine');
+      forbidden = '/ingresses';
+      install('networking.k8s.io/v1', { ingresses: { kind: 'Ingress' } });
+      expect(await run().then(() => 'succeeded', String)).to.include('ingresses');
     } finally {
       await api.stop();
       directory.remove();
