@@ -11,6 +11,7 @@ const VALUES: Readonly<Record<string, readonly string[]>> = {
   transport: ['net', 'auto'],
   wire: ['net', 'auto'],
   'log-level': ['info', 'warn'],
+  'entry-point': ['a=81', 'b=82'],
   'fail-on': ['any', 'shared'],
 };
 
@@ -27,7 +28,8 @@ async function parse(program: Command, name: string, option: Option, values: rea
   await runCommandLine(program, words);
   const printed = write.mock.calls.map((call) => String(call.arguments[0])).join('');
   write.mock.restore();
-  return { printed, value: String(command.getOptionValue(option.attributeName())) };
+  const value: unknown = command.getOptionValue(option.attributeName());
+  return { printed, value: String(value instanceof Map ? [...value].map((pair) => pair.join('=')) : value) };
 }
 
 describe('a repeated flag', () => {
