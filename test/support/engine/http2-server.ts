@@ -9,10 +9,10 @@ class Http2Server {
   runner = new RespondingRunner(() => this.response);
   port = 0;
 
-  async start(): Promise<void> {
+  async start(listener: object): Promise<void> {
     const settings = { writeMs: 400, quietMs: 10_000 };
     this.port = await this.bench.serve(this.runner, settings, {
-      settings: { ...IMPATIENT.settings, maxConcurrentStreams: 50 },
+      settings: { ...IMPATIENT.settings, maxConcurrentStreams: 50, ...listener },
     });
   }
 
@@ -24,14 +24,18 @@ class Http2Server {
   };
 }
 
-/** Declares the suite with the server of the test that runs. */
-export function describeHttp2(title: string, define: (server: () => Http2Server) => void): void {
+/** Declares the suite with the server of the test that runs. `listener` replaces settings of the listener. */
+export function describeHttp2(
+  title: string,
+  define: (server: () => Http2Server) => void,
+  listener = {},
+): void {
   describe(title, () => {
     let server: Http2Server;
 
     beforeEach(async () => {
       server = new Http2Server();
-      await server.start();
+      await server.start(listener);
     });
 
     afterEach(() => server.bench.close());

@@ -25,65 +25,69 @@ function oversized(peer: RawPeer, id: number, start: readonly string[]): Buffer 
   });
 }
 
-describeHttp2('an honest HTTP/2 client keeps its connection', (server) => {
-  /** The client's first stream is an upload that stays open meanwhile. */
-  function withBystander(...settings: (readonly [number, number])[]): RawPeer {
-    const peer = server().greeted(...settings);
-    peer.send(peer.request(1, '/', [], false));
-    return peer;
-  }
+describeHttp2(
+  'an honest HTTP/2 client keeps its connection',
+  (server) => {
+    /** The client's first stream is an upload that stays open meanwhile. */
+    function withBystander(...settings: (readonly [number, number])[]): RawPeer {
+      const peer = server().greeted(...settings);
+      peer.send(peer.request(1, '/', [], false));
+      return peer;
+    }
 
-  async function expectServed(peer: RawPeer): Promise<void> {
-    server().response = { status: 200, body: Buffer.from('served') };
-    peer.send(peer.data(1, 'end'));
-    expect((await peer.body(1)).toString()).to.equal('served');
-    expect(server().bench.causes).to.deep.equal([]);
-  }
+    async function expectServed(peer: RawPeer): Promise<void> {
+      server().response = { status: 200, body: Buffer.from('served') };
+      peer.send(peer.data(1, 'end'));
+      expect((await peer.body(1)).toString()).to.equal('served');
+      expect(server().bench.causes).to.deep.equal([]);
+    }
 
-  it('when it returns the credit for a download in small parts', async () => {
-    server().response = { status: 200, body: Buffer.alloc(1_024_000) };
-    const peer = withBystander([frame.SETTINGS_INITIAL_WINDOW_SIZE, WIDE]);
-    peer.send(credit(0, WIDE), peer.request(3));
-    await peer.body(3);
-    peer.send(times(8_000, (i) => credit(i % 2 === 0 ? 0 : 3, 256)));
-    await expectServed(peer);
-  });
+    it('when it returns the credit for a download in small parts', async () => {
+      server().response = { status: 200, body: Buffer.alloc(1_024_000) };
+      const peer = withBystander([frame.SETTINGS_INITIAL_WINDOW_SIZE, WIDE]);
+      peer.send(credit(0, WIDE), peer.request(3));
+      await peer.body(3);
+      peer.send(times(8_000, (i) => credit(i % 2 === 0 ? 0 : 3, 256)));
+      await expectServed(peer);
+    });
 
-  it('when it cancels thousands of responses that have begun', async () => {
-    server().response = { status: 200, body: Buffer.alloc(10) };
-    const peer = withBystander([frame.SETTINGS_INITIAL_WINDOW_SIZE, 0]);
-    peer.send(
-      times(3_000, (i) => Buffer.concat([peer.request(2 * i + 3), cancel(2 * i + 3)])),
-      credit(1, 100),
-    );
-    await expectServed(peer);
-  });
+    it('when it cancels thousands of responses that have begun', async () => {
+      server().response = { status: 200, body: Buffer.alloc(10) };
+      const peer = withBystander([frame.SETTINGS_INITIAL_WINDOW_SIZE, 0]);
+      peer.send(
+        times(3_000, (i) => Buffer.concat([peer.request(2 * i + 3), cancel(2 * i + 3)])),
+        credit(1, 100),
+      );
+      await expectServed(peer);
+    });
 
-  it('when thousands of small frames were in transit to a stream that the gateway has reset', async () => {
-    const peer = withBystander();
-    peer.send(peer.headers(3, [':method', 'POST'], false));
-    peer.send(times(3_000, () => peer.data(3, 'a row of twenty bytes', false)));
-    await expectServed(peer);
-  });
+    it('when thousands of small frames were in transit to a stream that the gateway has reset', async () => {
+      const peer = withBystander();
+      peer.send(peer.headers(3, [':method', 'POST'], false));
+      peer.send(times(3_000, () => peer.data(3, 'a row of twenty bytes', false)));
+      await expectServed(peer);
+    });
 
-  it('when one request has too large a header block', async () => {
-    const peer = withBystander();
-    const start = [':method', 'GET', ':scheme', 'http', ':path', '/', ':authority', 'a'];
-    peer.send(oversized(peer, 3, start), peer.request(5, '/', ['x-kept', '1']));
-    expect((await peer.head(3)).slice(0, 2)).to.deep.equal([':status', '431']);
-    await peer.body(5);
-    expect(server().runner.exchanges[1]?.head.fields.get('x-kept')).to.equal('1');
-    await expectServed(peer);
-  });
+    it('when one request has too large a header block', async () => {
+      const peer = withBystander();
+      const start = [':method', 'GET', ':scheme', 'http', ':path', '/', ':authority', 'a'];
+      peer.send(oversized(peer, 3, start), peer.request(5, '/', ['x-kept', '1']));
+      expect((await peer.head(3)).slice(0, 2)).to.deep.equal([':status', '431']);
+      await peer.body(5);
+      expect(server().runner.exchanges[1]?.head.fields.get('x-kept')).to.equal('1');
+      await expectServed(peer);
+    });
 
-  it('when it announces two table sizes, and is told the smaller one first', async () => {
-    const size = frame.SETTINGS_HEADER_TABLE_SIZE;
-    const peer = server().greeted([size, 0], [size, 4096]);
-    peer.send(peer.request(1));
-    await peer.body(1);
-    expect(peer.of(frame.HEADERS)[0]?.payload.toString('hex')).to.match(/^203fe11f/);
-  });
-});
+    it('when it announces two table sizes, and is told the smaller one first', async () => {
+      const size = frame.SETTINGS_HEADER_TABLE_SIZE;
+      const peer = server().greeted([size, 0], [size, 4096]);
+      peer.send(peer.request(1));
+      await peer.body(1);
+      expect(peer.of(frame.HEADERS)[0]?.payload.toString('hex')).to.match(/^203fe11f/);
+    });
+  },
+  { keepAliveTimeoutMs: 60_000 },
+);
 
 describe('an honest HTTP/2 backend keeps its connection', () => {
   let bench: Http2Bench;
