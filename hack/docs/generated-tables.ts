@@ -20,7 +20,7 @@ import { TricksterTrafficPolicySchema } from '../../src/control-plane/apis/polic
 import { RESPONSE_REASONS } from '../../src/shared/ir/cache-reasons.js';
 import { causeTables, proxyErrorTable } from './cause-tables.js';
 import { fieldRows } from './field-rows.js';
-import { liveKeys, optionRows, withoutRepetitions } from './option-rows.js';
+import { liveKeys, optionRows } from './option-rows.js';
 import { SETTINGS_HEAD, settingsRows } from './settings-table.js';
 
 interface Boundary {
@@ -43,11 +43,7 @@ export const GENERATED_TABLES: Readonly<Record<string, Readonly<Record<string, (
     options: () =>
       table(
         ['Key', 'Default', 'Meaning'],
-        withoutRepetitions(optionRows(OptionsSchema)).map((row) => [
-          `\`${row.key}\``,
-          row.default,
-          linkedFromDocs(row.meaning),
-        ]),
+        optionRows(OptionsSchema).map((row) => [`\`${row.key}\``, row.default, linkedFromDocs(row.meaning)]),
       ),
     'class parameters': () => linkedFromDocs(classParameters()),
   },

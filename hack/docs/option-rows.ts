@@ -33,30 +33,6 @@ export function optionRows(
   return element ? optionRows(element, [...path, `<${facts.named ?? 'name'}>`], isLive) : [];
 }
 
-/** Keys that are described elsewhere share one row, which says where. */
-const REPETITIONS: readonly { readonly keys: RegExp; readonly meaning: (names: string) => string }[] = [
-  {
-    keys: /^(healthcheck)\.(\w+)$/,
-    meaning: () => 'The default health check, with the keys of `healthchecks.<name>`.',
-  },
-  {
-    keys: /^(wafs\.<name>)\.(?!rules_file|max_)(\w+)$/,
-    meaning: (names) =>
-      `${names} have the meanings and defaults of the [policy's \`waf\` fields](traffic-policy.md).`,
-  },
-];
-
-export function withoutRepetitions(rows: readonly OptionRow[]): readonly OptionRow[] {
-  return rows.flatMap((row) => {
-    const { keys, meaning } = REPETITIONS.find((one) => one.keys.test(row.key)) ?? {};
-    if (!keys || !meaning) return row;
-    const alike = rows.filter(({ key }) => keys.test(key));
-    if (row !== alike[0]) return [];
-    const names = alike.map(({ key }) => key.replace(keys, '`$2`')).join(', ');
-    return { ...row, key: row.key.replace(keys, '$1'), default: '', meaning: meaning(names) };
-  });
-}
-
 /** The keys whose changes need no restart. A section stands for its keys if that holds for all of them. */
 export function liveKeys(rows: readonly OptionRow[]): readonly string[] {
   return [...Map.groupBy(rows, ({ key }) => key.split('.')[0] ?? key)].flatMap(([section, members]) =>
