@@ -44,8 +44,8 @@ concepts/policies.md:
   An empty annotation fails closed:
     - fails closed if it names no policy
   a passthrough Ingress fails closed:
-    - keeps requests from a canary
-    - keeps TLS connections from being passed through
+    - on a canary Ingress stops all requests to that canary
+    - disables ssl-passthrough
 concepts/request-handling.md:
   Filters run in the order listed:
     - ExternalAuth authorizes the header that an earlier modifier has set

@@ -1,4 +1,7 @@
-/** Closes the paths of an Ingress whose backend has Identity-Aware Proxy or Cloud Armor in a BackendConfig of GKE. */
+/**
+ * Makes the paths of an Ingress fail closed if a GKE BackendConfig protects their backend with Identity-Aware
+ * Proxy or Cloud Armor.
+ */
 
 import { BACKEND_CONFIG_ANNOTATIONS, backendConfigOf } from '../apis/backend-config.js';
 import type { Service } from '../apis/core/service.js';
@@ -10,7 +13,7 @@ import { ignoredPoliciesOf, ignoresPolicy } from '../graph/policies/foreign/fore
 import type { ImpliedObject } from './implied-objects.js';
 import type { Services } from './tracked-objects.js';
 
-/** The one of `configs` that guards a port of a Service, unless the Ingress or the Service ignores it. */
+/** Returns the BackendConfig that protects a Service port, unless the Ingress or the Service ignores it. */
 export function guardingConfig(
   configs: readonly ForeignPolicy[],
   ingress: Ingress,
@@ -25,7 +28,9 @@ export function guardingConfig(
   return isIgnored ? undefined : config;
 }
 
-/** A copy of a BackendConfig for each rule that it guards, which then fails closed as under any other foreign policy. */
+/**
+ * Returns a foreign policy for each rule whose backend a BackendConfig protects. That rule then fails closed.
+ */
 export function backendConfigPolicies(
   configs: readonly ForeignPolicy[],
   ingresses: readonly Ingress[],

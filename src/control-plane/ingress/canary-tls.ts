@@ -1,6 +1,7 @@
 /**
- * Decides which canaries get the TLS settings of their main Ingress. TLS applies to every user of a Service port, so only a
- * port that no other Ingress or route uses inherits it. Without `nginx_strict`, the port must also declare TLS.
+ * Decides which canaries inherit the backend TLS settings of their main Ingress. Those settings apply to all
+ * traffic to a Service port, so a canary inherits them only if no other Ingress or route uses its port.
+ * Without `nginx_strict`, the port must also declare TLS.
  */
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { ServicePort } from '../apis/core/service.js';
@@ -21,7 +22,10 @@ export interface CanaryTlsInputs {
   readonly routedPorts: readonly string[];
 }
 
-/** The ports of canaries' Services that routes use, as `namespace/name:port`. Empty if no canary can inherit TLS. */
+/**
+ * The ports of canary Services that HTTPRoutes or GRPCRoutes use too, as `namespace/name:port`. Empty if no
+ * canary can inherit TLS.
+ */
 export function routedCanaryPorts(members: readonly Member[], cluster: ClusterSnapshot): readonly string[] {
   const secured = new Set(members.filter(({ features }) => features.backendTls).map(namespaceOf));
   const services = new Set(

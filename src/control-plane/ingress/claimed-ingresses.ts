@@ -26,9 +26,9 @@ export interface ClaimedIngress extends IngressClaim, ServedIngress {
 
 interface Rows {
   readonly configMaps: ConfigMap;
-  /** All IngressClasses as one row, because a change of the default class affects every Ingress. */
+  /** All IngressClasses as one dependency, because a change of the default class affects every Ingress. */
   readonly classes: ClusterSnapshot['IngressClass'];
-  /** All ReferenceGrants as one row. Only Ingresses that refer to another namespace depend on it. */
+  /** All ReferenceGrants as one dependency, which only Ingresses that refer to another namespace have. */
   readonly grants: ClusterSnapshot['ReferenceGrant'];
 }
 
@@ -111,8 +111,8 @@ export class ClaimedIngresses {
 }
 
 /**
- * Whether the annotations of ingress-nginx apply. A class from the legacy annotation that has no IngressClass counts as
- * one of ingress-nginx, if the gateway serves that controller's classes.
+ * Whether the annotations of ingress-nginx apply. The legacy annotation can name a class that has no
+ * IngressClass. They apply to such a class if the gateway serves the classes of ingress-nginx.
  */
 export function appliesNginxAnnotations({ ingressClass }: IngressClaim, settings: IngressSettings): boolean {
   if (settings.nginxAnnotations) return true;

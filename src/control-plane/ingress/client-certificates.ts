@@ -3,8 +3,8 @@ import { closedWhereUnguarded } from './annotations/ingress-features.js';
 import type { CertificateGuard, ServedIngress } from './served-ingress.js';
 
 /**
- * Applies the client certificate requirement of the oldest Ingress of a host to the whole host. Otherwise a path of
- * another Ingress would bypass it.
+ * Applies a client certificate requirement to all Ingresses of its host, because a path of another Ingress
+ * would otherwise bypass it. If several Ingresses have one, that of the oldest applies to the host.
  */
 export function withClientCertificates<T extends ServedIngress>(members: readonly T[]): readonly T[] {
   const requesters = members.filter(({ features }) => features.clientCertificate);

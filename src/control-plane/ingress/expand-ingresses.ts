@@ -71,7 +71,8 @@ export interface ExpanderOptions extends SnippetSupport {
   readonly names?: KnownNames;
   readonly certificateNames?: CertificateNames;
   /**
-   * Set by `migrate`, whose output must not depend on temporary state: missing endpoints and certificates are ignored.
+   * Set by `migrate`, whose output must not depend on temporary state such as missing endpoints and
+   * certificates. It also skips shared affinity and the access restrictions of other controllers.
    */
   readonly ignoresState?: boolean;
 }
@@ -142,7 +143,7 @@ export class IngressExpander {
     return { cluster: this.#implied.addTo(guarded, implied), ingresses, implied, events };
   }
 
-  /** `migrate` closes the rules itself. */
+  /** Empty for `migrate`, which handles BackendConfigs itself. */
   #backendConfigsOf({ foreignPolicies = [] }: ClusterSnapshot): readonly ForeignPolicy[] {
     return this.#options.ignoresState === true ? [] : foreignPolicies.filter(isBackendConfig);
   }

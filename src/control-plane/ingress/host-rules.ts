@@ -1,6 +1,7 @@
 /**
- * How the hosts of one namespace are served: with which certificate, whether HTTP is redirected, and who gets unmatched
- * paths. This file has the rules for ordinary classes, and `nginx-host-rules.ts` those for classes of ingress-nginx.
+ * Decides how the hosts of one namespace are served: with which certificate, whether HTTP is redirected, and
+ * which Ingress gets unmatched paths. This file has the rules for ordinary classes. Those for classes of
+ * ingress-nginx are in `nginx-host-rules.ts`.
  */
 import type { WildcardKind } from '../apis/ingress/implied-names.js';
 import type { Ingress } from '../apis/ingress/index.js';
@@ -27,9 +28,13 @@ export interface HostRules {
   readonly certificates: CertificatesByHost;
   /** The hosts that are served over TLS although `spec.tls` omits them. Only `force-ssl-redirect` redirects them. */
   readonly implicitTlsHosts: CertificatesByHost;
-  /** Whether rules without a host also attach to the HTTPS listener that `implicitTlsHosts` has for unnamed hosts. */
+  /**
+   * Whether rules without a host also attach to the catch-all HTTPS listener (`''` in `implicitTlsHosts`).
+   */
   readonly attachesToImplicitCatchAll: boolean;
-  /** How each wildcard competes with the hosts of other namespaces. Empty for the rules of the Gateway API. */
+  /**
+   * How each wildcard competes with the hosts of other namespaces. Empty if the Gateway API's rules apply.
+   */
   readonly wildcardKinds: Readonly<Record<string, WildcardKind>>;
   /** Whether `ssl-redirect` leaves a host on HTTP, even if it has a certificate. */
   readonly staysPlain: (host: IngressHost) => boolean;

@@ -1,4 +1,4 @@
-/** What the routes of one namespace must know about the Ingresses of the whole class. */
+/** Collects the facts about all Ingresses of a class that affect the routes of each namespace. */
 import type { Views } from '../graph/memory/lookup.js';
 import { type PathContext, wantsRegex } from './path-match.js';
 import type { ServedIngress } from './served-ingress.js';
@@ -13,7 +13,10 @@ export interface HostUse {
   readonly hasCatchAll: boolean;
 }
 
-/** The rows of three tables. A namespace is translated again only if a row that it has read changes. */
+/**
+ * The value types of three lookup tables. A namespace is translated again only if an entry that it has read
+ * changes.
+ */
 export interface HostUses {
   /** By host, for each host that an Ingress names. `''` stands for rules without a host. */
   readonly hosts: HostUse;

@@ -41,7 +41,10 @@ export function redirectsOverTls(
   return rules.flatMap((rule) => toRedirect(forScheme('http', rule), httpsRedirect) ?? []);
 }
 
-/** During routing, a request has this header only if a proxy has reported its scheme. */
+/**
+ * Limits a rule to one `X-Forwarded-Proto`. During routing, a request has this header only if a proxy has
+ * reported its scheme.
+ */
 function forScheme(value: 'http' | 'https', rule: HttpRouteRule): HttpRouteRule {
   const header = { type: 'Exact', name: 'X-Forwarded-Proto', value } as const;
   return {
@@ -57,7 +60,8 @@ function toRedirect(
 ): HttpRouteRule | undefined {
   const isExempt = matches.some((match) => exceptPaths.some((path) => isBelowPath(match.path.value, path)));
   if (isExempt || filters.some(isRedirecting)) return undefined;
-  // A browser follows no redirect of a preflight, and other redirects only with CORS headers.
+  // Keep the CORS filter. A browser follows no redirect of a preflight, and other redirects only if they have
+  // CORS headers.
   const cors = filters.filter(({ type }) => type === 'CORS');
   return {
     matches,

@@ -17,7 +17,7 @@ const READ_ELSEWHERE: ReadonlySet<string> = new Set([
   'proxy-set-headers',
 ]);
 
-/** Keys that only allow what the gateway does anyway, with the values for which that is true. */
+/** Keys that get no warning if their value matches, because the gateway behaves that way anyway. */
 const SATISFIED: ReadonlyMap<string, RegExp> = new Map([
   ['allow-snippet-annotations', /^true$/i],
   ['annotations-risk-level', /^critical$/i],
@@ -52,8 +52,8 @@ function accessWarning(configMap: ObjectRef, name: string): PlannedEvent {
 }
 
 /**
- * Finds the ConfigMap keys that the gateway does not read, and the `inert` keys, which it can read but ingress-nginx
- * ignores.
+ * Classifies the keys of the ConfigMap. The gateway does not read the `unread` keys. It can read the `inert`
+ * keys, but ingress-nginx ignores them.
  */
 export function classifySettings(
   settings: IngressSettings,

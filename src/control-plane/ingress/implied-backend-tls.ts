@@ -24,13 +24,13 @@ type Target = BackendTlsPolicy['spec']['targetRefs'][number];
 export type BackendTlsInputs = Pick<ClusterSnapshot, 'BackendTLSPolicy'> & CanaryTlsInputs;
 
 /**
- * An Ingress's request to reach a Service port over TLS. A port has one set of TLS settings: those of a user's
- * BackendTLSPolicy, or else of the first Ingress.
+ * An Ingress's request to reach a Service port over TLS. A port has only one set of TLS settings. An explicit
+ * BackendTLSPolicy takes precedence, and then the first Ingress that claims the port.
  */
 interface Claim<T> {
   readonly user: T;
   readonly target: Target;
-  /** The name of the user's BackendTLSPolicy for the Service, which takes precedence. */
+  /** The name of an explicit BackendTLSPolicy for the Service, which takes precedence. */
   readonly policy: string | undefined;
   /** The Ingress that has claimed the port earlier. That can be the same Ingress, for an earlier path. */
   readonly earlier: T | undefined;
@@ -64,7 +64,7 @@ export function* backendTlsClaims<T extends TlsUser>(
 }
 
 /**
- * A BackendTLSPolicy for each Service port that is claimed first and has no policy of a user.
+ * Yields a BackendTLSPolicy for the first claim of each Service port, unless the Service has an explicit one.
  *
  * @example
  * // in:  Ingress shop/web with backend-protocol: HTTPS and a path to the Service api

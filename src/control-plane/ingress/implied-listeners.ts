@@ -66,8 +66,8 @@ export function impliedGateway(
 }
 
 /**
- * The Secrets of one namespace and class by hostname, oldest first. `''` is every host. Only the default certificate
- * has a namespace in its name.
+ * The TLS Secrets of one namespace and class by hostname, oldest first. The key `''` stands for every host.
+ * Secrets are plain names, except for the default certificate, which is `namespace/name`.
  */
 export type CertificatesByHost = ReadonlyMap<string, readonly string[]>;
 
@@ -159,7 +159,7 @@ export function unlistedCertificates(
   return found;
 }
 
-/** The hostnames of the listeners that serve a host with client certificates. */
+/** The hostnames of the listeners whose hosts verify client certificates. */
 export function ownHandshakesOf(
   { spec }: ListenerSet,
   ingresses: readonly ServedIngress[],

@@ -93,8 +93,9 @@ const HEADERS = {
 };
 
 /**
- * A policy on the class's Gateway with what ingress-nginx does for every Ingress. Applications trust the headers, so
- * the gateway always overwrites them. Annotations and policies override the backend settings.
+ * A policy on the class's Gateway with the headers and backend defaults that ingress-nginx applies to every
+ * Ingress. Applications trust these headers, so the gateway always overwrites them. Annotations and policies
+ * override the backend defaults.
  *
  * @example
  * // in:  the Gateway nginx and an empty ConfigMap

@@ -32,11 +32,13 @@ export interface RouteParts {
   readonly host: IngressHost;
   /** Whether the host has a certificate. */
   readonly isSecure: boolean;
-  /** Whether the host is served over TLS although `spec.tls` omits it. Clients are not redirected there. */
+  /**
+   * Whether the host is served over TLS although `spec.tls` omits it. Only `force-ssl-redirect` redirects it.
+   */
   readonly hasImplicitTls: boolean;
   /** Only `force-ssl-redirect` redirects the host, even if it has a certificate. */
   readonly staysPlain: boolean;
-  /** A trusted proxy may send requests that came by https as plain HTTP. */
+  /** A trusted proxy may terminate TLS, and forward the requests as plain HTTP. */
   readonly isBehindProxy: boolean;
   /** The HTTPS listeners to attach to. Defaults to all. */
   readonly listeners?: readonly string[];
@@ -47,8 +49,8 @@ export interface RouteParts {
   /** Serves the requests that no path of the host matches. */
   readonly fallback?: IngressBackend;
   /**
-   * The operator's default backend, if there is no `fallback` and unmatched requests get the annotations of this
-   * Ingress.
+   * The operator's default backend, for the requests that no path matches. Set if those requests get the
+   * annotations of this Ingress.
    */
   readonly unmatchedBackends?: readonly HttpBackendRef[];
   readonly serviceOf: (name: string) => Service | undefined;
@@ -174,10 +176,10 @@ function rulesOf(parts: RouteParts): readonly HttpRouteRule[] {
   if (parts.unmatchedBackends) rules.push(toUnmatchedRule(parts.unmatchedBackends, parts));
   else if (host.hasSnippetRoot === true) rules.push({ matches: EVERY_PATH });
   if (features.appRoot !== undefined) rules.push(toPathRedirect('/', withoutQuery(features.appRoot), 302));
-  // Header matches give the canary rules precedence. Appending them keeps the indexes of the other rules.
   const bare = new Set(
     host.paths.flatMap((path) => redirectedPathOf(path, features, parts.contextOf(path.path)) ?? []),
   );
+  // Header matches give the canary rules precedence. Appending them keeps the indexes of the other rules.
   return [...rules, ...chosen, ...[...bare].map((path) => toPathRedirect(path, `${path}/`, 301))];
 }
 

@@ -65,8 +65,8 @@ function messagesOfIngress(
 }
 
 /**
- * Whether an Event is about the default certificate of the catch-all listener. A route attaches to that listener too,
- * but a host with its own certificate is not served by it.
+ * Whether an Event is about the default certificate, and so does not concern this host. A route also attaches
+ * to the catch-all listener, but that listener does not serve a host with its own certificate.
  */
 function isAboutDefaultCertificate(
   { reason, listener }: PlannedEvent,
@@ -81,7 +81,7 @@ function isAboutDefaultCertificate(
 
 export type OwnEvents = (served: ServedIngress) => readonly PlannedEvent[];
 
-/** Derives the Events about the fields of an unchanged Ingress only once. */
+/** Computes the Events about an Ingress's own fields, and reuses them while the Ingress is unchanged. */
 export function cachedOwnEvents(libraries: Libraries): OwnEvents {
   return perObject((served: ServedIngress) => ownEvents(served, libraries));
 }

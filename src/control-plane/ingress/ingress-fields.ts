@@ -17,7 +17,10 @@ const ANNOTATIONS: readonly (readonly [field: RegExp, annotation: string])[] = [
   [/^spec\.mirror\.(url|backendRef)/, 'mirror-target'],
 ];
 
-/** Makes a message about an implied route or policy name the fields and annotations of the Ingress. */
+/**
+ * Rewrites a message about an implied route or policy, so that it names the fields and annotations of the
+ * Ingress.
+ */
 export function withFieldsOf<T extends WithMessage<ProblemRecord>>(
   served: ServedIngress,
   host: number,
@@ -47,7 +50,10 @@ export function withFieldsOf<T extends WithMessage<ProblemRecord>>(
   );
 }
 
-/** A route has only port numbers, so a name that the Service lacks reaches the graph as a missing port. */
+/**
+ * Puts the unknown port name into the problem. A route has only port numbers, so the graph has reported just
+ * a missing port.
+ */
 function withPortName(problem: ProblemRecord, { ingress, hosts }: ServedIngress): ProblemRecord {
   const { key = '', portNames } = problem.reference ?? {};
   if (!portNames) return problem;
@@ -63,7 +69,9 @@ function withPortName(problem: ProblemRecord, { ingress, hosts }: ServedIngress)
   return { ...problem, cause: `Service ${key} has no port named ${[...new Set(unknown)].join(' or ')}` };
 }
 
-/** The Service that an `auth-url` names needs a grant for the Ingress, and none for the implied policy. */
+/**
+ * Corrects the suggested ReferenceGrant for an `auth-url`: it must allow Ingresses, not the implied policy.
+ */
 function withIngressGrant(problem: ProblemRecord, { ingress, features }: ServedIngress): ProblemRecord {
   const { reference, field } = problem;
   const isNamed = field.startsWith('spec.authentication.service') && features.authPath === undefined;

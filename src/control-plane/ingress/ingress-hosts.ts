@@ -11,7 +11,7 @@ export interface IngressHost {
   readonly standsFor?: string;
   /** Clients are redirected to `standsFor`. */
   readonly isRedirected?: boolean;
-  /** For an alias that is a regular expression. `host` is then a wildcard that covers it. */
+  /** Set for an alias that is a regular expression. `host` is then a wildcard that covers all its matches. */
   readonly pattern?: string;
   /** The host needs a rule for `/` without a backend, so that its server snippet sees every request. */
   readonly hasSnippetRoot?: boolean;

@@ -20,7 +20,8 @@ export interface NamespaceContext {
 }
 
 /**
- * The HTTPRoutes of an Ingress. `rules` has all that depends on the kind of class.
+ * Builds the HTTPRoutes of an Ingress. All differences between ordinary classes and those of ingress-nginx in
+ * the handling of hosts come from `context.rules`.
  *
  * @example
  * // in:  Ingress web with rules for a.test and b.test, and a default backend
@@ -94,8 +95,8 @@ function unmatchedParts(
 }
 
 /**
- * Beside an Ingress without a host, ingress-nginx adds `add-headers` to the 404 for unmatched requests. This route does
- * the same. No Ingress can have its name, so no annotation applies to it.
+ * If an Ingress has a rule without a host, ingress-nginx adds `add-headers` to the 404 for unmatched
+ * requests. This route does the same. Its name is not a valid Ingress name, so no annotation applies to it.
  */
 function unknownHostRoutes(parts: RouteParts): readonly HttpRoute[] {
   const { ingress, className, features } = parts;

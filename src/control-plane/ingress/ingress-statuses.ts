@@ -13,7 +13,9 @@ import type { ServedIngress } from './served-ingress.js';
 
 type Changes = Map<string, PlannedStatus | undefined>;
 
-/** Replaces the statuses of implied objects by those of their Ingresses. Only what has changed is recomputed. */
+/**
+ * Replaces the statuses of implied objects by those of their Ingresses. Only changed statuses are recomputed.
+ */
 export class IngressStatuses {
   #given: StatusPlan = [];
   #served: ReadonlyMap<string, ServedIngress> = new Map();

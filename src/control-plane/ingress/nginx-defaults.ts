@@ -85,7 +85,10 @@ export function defaultsFor(
   return { from, values: Object.fromEntries(entries) };
 }
 
-/** Whether `X-Forwarded-For` is reduced to the client's address. The chain can begin with addresses that the client wrote. */
+/**
+ * Whether `X-Forwarded-For` has only the client IP. The full chain can begin with addresses that the client
+ * has forged.
+ */
 export function sendsOnlyClient(
   { nginxStrict, isBehindProxy }: IngressSettings,
   values: NginxDefaults['values'] = {},

@@ -86,8 +86,9 @@ function fallbacksFor(
 }
 
 /**
- * In ingress-nginx, several namespaces can have a certificate for one wildcard. Only one of them can have its listener, so
- * each host gets a listener of its own, and the wildcard keeps one only where a rule needs it.
+ * Gives each host under a shared wildcard its own listener. In ingress-nginx, several namespaces can have a
+ * certificate for one wildcard, but only one namespace can own the wildcard's listener. That listener is kept
+ * only if a rule is for the wildcard or has no host.
  */
 function withoutSharedWildcards(
   certificates: CertificatesByHost,
@@ -104,7 +105,10 @@ function withoutSharedWildcards(
   return result;
 }
 
-/** In ingress-nginx, a wildcard does not reserve the hosts below it. One that only a certificate names is a listener too. */
+/**
+ * In ingress-nginx, a wildcard does not reserve the hosts below it. This includes wildcards that occur only
+ * in `spec.tls`, because they become listeners too.
+ */
 function wildcardKindsIn(
   certificates: CertificatesByHost,
   { members }: NamespaceIngresses,

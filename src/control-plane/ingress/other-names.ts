@@ -2,8 +2,8 @@ import { isSolverHost } from './ingress-hosts.js';
 import type { ServedIngress } from './served-ingress.js';
 
 /**
- * Adds aliases and `www` redirects to the hosts of the Ingresses. An alias covers all paths of its host, from any
- * Ingress. A host that has a rule is never an alias.
+ * Adds aliases and `www` redirects to the hosts of the Ingresses. An alias gets all paths of its main host,
+ * from every Ingress. A hostname that has a rule of its own is not used as an alias.
  *
  * @example
  * // in:  a rule for a.test, with server-alias: b.test and from-to-www-redirect

@@ -104,7 +104,9 @@ function isRewritten(path: string, paths: PathFeatures | undefined): boolean {
   return paths?.target !== undefined && paths.target !== path;
 }
 
-/** The filter that replaces the matched part of a path. A rewriter does that for regular expressions. */
+/**
+ * The filter that replaces the matched part of a path. Regular expressions use a `requestRewriter` instead.
+ */
 export function rewriteOf(
   { type }: HttpPathMatch,
   { ownPaths }: IngressFeatures,

@@ -19,7 +19,10 @@ export interface ServedIngress {
 
 export type CertificateGuard = NonNullable<ClientCertificateFeatures['authentication']>;
 
-/** Whether the default backend gets the hosts that no Ingress names. In ingress-nginx, one beside rules serves only their hosts. */
+/**
+ * Whether `spec.defaultBackend` gets the hosts that no Ingress names. With `nginx_strict`, as in
+ * ingress-nginx, the default backend of an Ingress with rules serves only the hosts of those rules.
+ */
 export function servesUnknownHosts({
   ingress,
   hosts,

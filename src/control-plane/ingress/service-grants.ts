@@ -5,7 +5,10 @@ import { GATEWAY_GROUP } from '../apis/groups.js';
 import { impliedName } from '../apis/ingress/implied-names.js';
 import type { ServedIngress } from './served-ingress.js';
 
-/** ReferenceGrants for the Services of other namespaces that the operator, or a grant for Ingresses, lets an Ingress call. */
+/**
+ * Builds the ReferenceGrants that let an Ingress's implied policy call Services of other namespaces. The
+ * operator, or a ReferenceGrant for Ingresses, has already allowed these calls.
+ */
 export function serviceGrants({ ingress: { metadata }, features }: ServedIngress): readonly ReferenceGrant[] {
   const keys = [features.errorService?.key, features.grantedAuthService, ...(features.grantedServices ?? [])];
   return collect(keys, (key): readonly ReferenceGrant[] => {

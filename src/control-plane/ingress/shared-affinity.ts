@@ -2,8 +2,8 @@ import type { IngressPath } from '../apis/ingress/index.js';
 import type { ServedIngress } from './served-ingress.js';
 
 /**
- * In ingress-nginx, affinity belongs to the Service. A second Ingress for it, such as one with longer timeouts for
- * WebSockets, therefore follows the cookie of the first.
+ * In ingress-nginx, session affinity belongs to the Service. An Ingress without affinity, such as one with
+ * longer timeouts for WebSockets, therefore uses the cookie that another Ingress sets for the same Service.
  */
 export function withSharedAffinity<T extends ServedIngress>(members: readonly T[]): readonly T[] {
   const cookies = new Map<string, string>();

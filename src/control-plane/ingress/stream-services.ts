@@ -148,8 +148,8 @@ function toObjects(
   const route: ImpliedObject =
     protocol === 'TCP' ? { ...common, kind: 'TCPRoute', spec } : { ...common, kind: 'UDPRoute', spec };
   if (!sendsProxyHeader) return [listenerSet, route];
-  // A policy would apply to every entry for the Service, whereas in ingress-nginx each entry has its own setting. With
-  // `nginx_strict`, the route therefore carries it.
+  // In ingress-nginx, each entry has its own PROXY setting, but a policy would apply to every entry for the
+  // Service. With `nginx_strict`, the route therefore carries the setting.
   const sending: ImpliedObject & WithProxyHeader = { ...route, sendsProxyHeader };
   return nginxStrict === true && isConverting !== true
     ? [listenerSet, sending]

@@ -12,7 +12,9 @@ import type { IngressHost } from './ingress-hosts.js';
 import type { ServedIngress } from './served-ingress.js';
 import type { Services } from './tracked-objects.js';
 
-/** Oldest first. Of Ingresses from the same second, ingress-nginx prefers the last name. */
+/**
+ * Oldest first. Among Ingresses created in the same second, ingress-nginx prefers the name that sorts last.
+ */
 export function inNginxOrder<T extends ServedIngress>(members: readonly T[]): readonly T[] {
   return members.toSorted(
     ({ ingress: a }, { ingress: b }) => createdAtOf(a) - createdAtOf(b) || compareText(keyOf(b), keyOf(a)),

@@ -9,7 +9,7 @@ const HASH = '$apr1$trickste$G1fFFuLTzE6T8Kl/b.mL9.';
 const alice = { headers: { authorization: `Basic ${btoa('alice:wonderland')}` } };
 const mallory = { headers: { authorization: `Basic ${btoa('alice:guess')}` } };
 
-describeOverProtocols('passwords and satisfy of ingress-nginx', function (protocol) {
+describeOverProtocols('basic authentication and satisfy annotations of ingress-nginx', function (protocol) {
   this.timeout(60_000);
   const fixture = new IngressFixture(protocol);
   fixture.add(k8s.secret('shop/file', { auth: `alice:${HASH}` }), k8s.secret('shop/map', { alice: HASH }));
@@ -49,7 +49,7 @@ describeOverProtocols('passwords and satisfy of ingress-nginx', function (protoc
   before(() => fixture.start());
   after(() => fixture.stop());
 
-  it('allow a client that knows the password and keep it from the backend', async () => {
+  it('allow a client with the password, and remove Authorization for the backend', async () => {
     const refused = await file.sendRequest();
     expect(refused.status).to.equal(401);
     expect(refused.headers['www-authenticate']).to.match(/realm="Staff only"/);
@@ -59,13 +59,13 @@ describeOverProtocols('passwords and satisfy of ingress-nginx', function (protoc
     expect((await map.sendRequest('/', alice)).status).to.equal(200);
   });
 
-  it('are requested in whichever way a path is written', async () => {
+  it('require the password for every spelling of a protected path', async () => {
     for (const path of ['/admin', '//admin', '/./admin//x', '/%61dmin'])
       expect((await admin.sendRequest(path)).status, path).to.equal(401);
     expect((await site.sendRequest('//administrator')).status).to.equal(200);
   });
 
-  it('close what they guard when the users cannot be found or queried', async () => {
+  it('fail closed if an annotation is invalid or the Secret cannot be used', async () => {
     for (const [closed, status] of [
       [away, 503],
       [digest, 503],
@@ -78,7 +78,7 @@ describeOverProtocols('passwords and satisfy of ingress-nginx', function (protoc
     }
   });
 
-  it('let an address stand for the password only when both are there and one is enough', async () => {
+  it('let an address replace the password only with satisfy: any and an allow list', async () => {
     expect((await either.sendRequest()).status).to.equal(200);
     expect((await elsewhere.sendRequest()).status).to.equal(401);
     expect((await elsewhere.sendRequest('/', alice)).status).to.equal(200);

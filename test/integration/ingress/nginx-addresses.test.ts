@@ -28,7 +28,7 @@ describeOverProtocols('allow and deny lists of ingress-nginx', function (protoco
     expect((await both.sendRequest()).status).to.equal(403);
   });
 
-  it('close what they guard when they cannot be read', async () => {
+  it('fail closed if a CIDR is invalid', async () => {
     expect((await bad.sendRequest()).status).to.equal(503);
     expect(bad.problems()).to.match(/"10.0.0.0\/33" is not an IP address or CIDR/);
   });

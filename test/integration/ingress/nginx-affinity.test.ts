@@ -9,7 +9,7 @@ const three = ['a', 'b', 'c'].map(
       void response.end(name),
 );
 
-describe('sessions of ingress-nginx', function () {
+describe('cookie affinity of ingress-nginx', function () {
   this.timeout(60_000);
   const fixture = new IngressFixture();
   const served = (name: string, annotations: string) =>
@@ -60,14 +60,14 @@ describe('sessions of ingress-nginx', function () {
   const cookieOf = async (ingress: FixtureIngress) =>
     (await ingress.sendRequest()).headers['set-cookie']?.[0] ?? '';
 
-  it('have the cookie that they request', async () => {
+  it('sets the cookie with the name and attributes from the annotations', async () => {
     expect((await cookieOf(plain)).replace(/=[^;]*/, '')).to.equal('INGRESSCOOKIE; Path=/; HttpOnly');
     expect((await cookieOf(all)).replace(/=[^;]*/, '')).to.equal(
       'SHOP; Path=/; Max-Age=600; Domain=all.test; HttpOnly; SameSite=Lax; Secure',
     );
   });
 
-  it('get nothing into their cookie that does not belong there', async () => {
+  it('ignores and reports an invalid cookie name or path', async () => {
     expect((await cookieOf(odd)).replace(/=[^;]*/, '')).to.equal('INGRESSCOOKIE; Path=/; HttpOnly');
     expect(odd.problems()).to.have.length(2);
   });
@@ -83,17 +83,17 @@ describe('sessions of ingress-nginx', function () {
     return [...pods].join();
   };
 
-  it('stay at one endpoint of each Service that shares the cookie, whichever Ingress leads there', async () => {
+  it('keeps a client on one endpoint of each Service that shares the cookie, across Ingresses', async () => {
     const cookie = (await cookieOf(plain)).replace(/;.*/, '');
     await podOf(cookie, '/', '/socket');
     await podOf(cookie, '/shared');
   });
 
-  it('leave the choice of the Service to the canary of an Ingress without affinity', async () => {
+  it('still sends a client with a cookie to the canary of an Ingress without affinity', async () => {
     expect(await podOf((await cookieOf(plain)).replace(/;.*/, ''), '/api')).to.equal('next');
   });
 
-  it('get a new token for one whose signature is no longer valid', async () => {
+  it('replaces a token whose signature is no longer valid, and keeps the endpoint', async () => {
     const cookie = (await cookieOf(plain)).replace(/\..*/, '.invalid');
     const { body, headers } = await plain.sendRequest('/', { headers: { cookie } });
     expect(headers['set-cookie']).to.have.length(1);
@@ -103,7 +103,7 @@ describe('sessions of ingress-nginx', function () {
   /** The cookie as a replica with another key sees it. */
   const unverified = (cookie: unknown): string => String(cookie).replace(/\..*/, '.invalid');
 
-  it('keep their endpoints of both Services across replicas that share no key', async () => {
+  it("keeps a client's endpoints of two Services across replicas that share no signing key", async () => {
     for (let visitor = 0; visitor < 12; visitor++) {
       const first = await plain.sendRequest();
       let cookie = unverified(first.headers['set-cookie']);
@@ -117,7 +117,7 @@ describe('sessions of ingress-nginx', function () {
     }
   });
 
-  it('renew only the cookie that chose the endpoint, if one Service has two', async () => {
+  it('renews only the cookie that chose the endpoint, if a client has two for one Service', async () => {
     const tokenOf = async (path: string) => {
       const { body, headers } = await plain.sendRequest(path);
       return { body, cookie: String(headers['set-cookie']).replace(/;.*/, '') };
@@ -132,7 +132,7 @@ describe('sessions of ingress-nginx', function () {
     expect(String(headers['set-cookie'])).to.contain('Path=/cart');
   });
 
-  it('take neither attributes nor unknown endpoints from a forged token', async () => {
+  it('takes neither cookie attributes nor unknown endpoints from a forged token', async () => {
     const [, payload = ''] = /=([^.]*)/.exec(await cookieOf(plain)) ?? [];
     const members = JSON.parse(Buffer.from(payload, 'base64url').toString()) as unknown[];
     for (const forged of [members.with(7, '/; Domain=test'), members.with(1, '127.0.0.1:1')]) {
@@ -143,7 +143,7 @@ describe('sessions of ingress-nginx', function () {
     }
   });
 
-  it('need a valid signature to stay on a Service whose canary gets all new clients', async () => {
+  it('requires a valid signature to stay on a Service whose canary has weight 100', async () => {
     const cookie = (await cookieOf(released)).replace(/;.*/, '');
     await fixture.edit((manifests) => manifests.replace(/(?<=canary-weight: ["']?)0/, '100'));
     expect((await released.sendRequest('/', { headers: { cookie } })).body).to.be.oneOf(['a', 'b', 'c']);
@@ -151,7 +151,7 @@ describe('sessions of ingress-nginx', function () {
     expect(forged.body).to.equal('candidate');
   });
 
-  it('get a token for the cookie of ingress-nginx, and keep their endpoints of both Services', async () => {
+  it('replaces a cookie that ingress-nginx has set with a token, and stays on the same endpoints afterwards', async () => {
     const hash = '0123456789abcdef'.repeat(2);
     for (const value of [`1767225600.123.41.987654|${hash}`, '1767225600.41.987654', `${hash}|${hash}`]) {
       const headers = { cookie: `INGRESSCOOKIE=${value}` };
@@ -167,7 +167,7 @@ describe('sessions of ingress-nginx', function () {
     await podOf(`INGRESSCOOKIE=${hash}`, '/');
   });
 
-  it('get a new token when their Ingress has switched to another Service', async () => {
+  it('issues a new token when the Ingress has switched to another Service', async () => {
     const cookie = (await cookieOf(switched)).replace(/;.*/, '');
     await fixture.edit((manifests) => manifests.replace(/(service:\s+name: )blue/, '$1green'));
     for (const sent of [cookie, unverified(cookie)]) {
@@ -177,14 +177,14 @@ describe('sessions of ingress-nginx', function () {
     }
   });
 
-  it("keep the token of another Service if the cookie's Domain covers other hosts", async () => {
+  it("does not replace the token of another Service if the cookie's Domain covers other hosts", async () => {
     const cookie = (await cookieOf(wide)).replace(/;.*/, '');
     await fixture.edit((manifests) => manifests.replace(/(service:\s+name: )red/, '$1green'));
     const { body, headers } = await wide.sendRequest('/', { headers: { cookie } });
     expect([body, headers['set-cookie']]).to.deep.equal(['green', undefined]);
   });
 
-  it('get a further token where it replaces no other', async () => {
+  it('sets a second cookie for a Service under another cookie path', async () => {
     const cookie = (await cookieOf(plain)).replace(/;.*/, '');
     const { body, headers } = await plain.sendRequest('/apart', { headers: { cookie } });
     const [second = ''] = headers['set-cookie'] ?? [];
@@ -192,7 +192,7 @@ describe('sessions of ingress-nginx', function () {
     expect(await podOf(`${cookie}; ${second.replace(/;.*/, '')}`, '/apart')).to.equal(body);
   });
 
-  it("spread the application's values over the endpoints, and leave them in place", async () => {
+  it("spreads the values of an application's own cookie over the endpoints, and does not replace them", async () => {
     const pods = new Set<string>();
     for (let value = 0; value < 200 && pods.size < 3; value++)
       pods.add(await podOf(`INGRESSCOOKIE=${value}`, '/'));
@@ -200,7 +200,7 @@ describe('sessions of ingress-nginx', function () {
     expect((await application.sendRequest()).headers['set-cookie']?.at(-1)).to.equal('SID=own');
   });
 
-  it('stay at one endpoint on all paths', async () => {
+  it('keeps a client on one endpoint for all paths', async () => {
     const [cookie = ''] = (await cookieOf(all)).split(';', 1);
     const responses = [];
     for (const path of ['/', '/cart', '/', '/cart', '/', '/cart'])

@@ -10,7 +10,7 @@ const failing: Response = (request, response) => {
   request.resume().on('end', () => response.writeHead(502).end('bad'));
 };
 
-describe('timeouts and further attempts of ingress-nginx', function () {
+describe('timeout and retry annotations of ingress-nginx', function () {
   this.timeout(60_000);
   const fixture = new IngressFixture();
   const served = (name: string, annotations: string, reply: Response) =>
@@ -41,25 +41,25 @@ describe('timeouts and further attempts of ingress-nginx', function () {
     expect((await read.sendRequest()).status).to.equal(504);
   });
 
-  it('send a request again that got no response, as often as configured', async () => {
+  it('retry a request that got no response, as often as configured', async () => {
     expect(await attemptsOf(plain)).to.deep.equal([503, 3]);
     expect(await attemptsOf(tries)).to.deep.equal([503, 2]);
     expect(await attemptsOf(off)).to.deep.equal([503, 1]);
   });
 
-  it('send a request again without any annotation, but no POST', async () => {
+  it('retry a GET by default, but not a POST', async () => {
     expect(await attemptsOf(bare)).to.deep.equal([503, 3]);
     expect(await attemptsOf(bare, 'POST')).to.deep.equal([503, 1]);
     for (let request = 0; request < 4; request++) expect((await half.sendRequest()).status).to.equal(200);
   });
 
-  it('send a request again for a status that is named, and a POST only when that is configured', async () => {
+  it('retry on a listed status, and retry a POST only if that is configured', async () => {
     expect(await attemptsOf(status)).to.deep.equal([502, 3]);
     expect(await attemptsOf(status, 'POST')).to.deep.equal([502, 1]);
     expect(await attemptsOf(all, 'POST')).to.deep.equal([502, 3]);
   });
 
-  it('tell of a condition that does not exist', async () => {
+  it('report an unknown condition in proxy-next-upstream', async () => {
     expect(await attemptsOf(unread)).to.deep.equal([502, 1]);
     expect(unread.problems()).to.match(/"sometimes" is not a valid condition/);
   });

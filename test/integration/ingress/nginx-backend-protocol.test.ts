@@ -15,7 +15,7 @@ const describeRequest: Response = (request, response) => {
   response.end([request.httpVersion, socket.encrypted ? 'TLS' : 'plain', subject?.CN ?? 'nobody'].join(' '));
 };
 
-describeOverProtocols('protocols of backends of ingress-nginx', function (protocol) {
+describeOverProtocols('the backend-protocol annotation of ingress-nginx', function (protocol) {
   this.timeout(60_000);
   const fixture = new IngressFixture(protocol);
   const gateway = new TestAuthority().client('gateway');
@@ -47,20 +47,20 @@ describeOverProtocols('protocols of backends of ingress-nginx', function (protoc
   before(() => fixture.start());
   after(() => fixture.stop());
 
-  it('are spoken, without a look at certificates', async () => {
+  it('selects HTTP, HTTPS, GRPC or GRPCS, and verifies no certificate by default', async () => {
     expect((await plain.sendRequest()).body).to.equal('1.1 plain nobody');
     expect((await https.sendRequest()).body).to.equal('1.1 TLS nobody');
     expect((await grpc.sendRequest()).body).to.equal('2.0 plain nobody');
     expect((await grpcs.sendRequest()).body).to.equal('2.0 TLS nobody');
   });
 
-  it('are verified on demand, and the gateway shows who it is', async () => {
+  it('verifies the backend with proxy-ssl-verify, and presents the client certificate', async () => {
     expect((await verified.sendRequest()).body).to.equal('1.1 TLS gateway');
     expect((await misnamed.sendRequest()).status).to.equal(503);
     expect((await untrusted.sendRequest()).status).to.equal(503);
   });
 
-  it('are reported to be missing or unverified', async () => {
+  it('gets a warning for an unsupported protocol, or for verification without a CA', async () => {
     expect((await ajp.sendRequest()).body).to.equal('1.1 plain nobody');
     expect(ajp.problems()).to.match(/"AJP" is not supported/);
     expect((await unproven.sendRequest()).body).to.equal('1.1 TLS nobody');

@@ -43,7 +43,7 @@ describe('requests to backends of ingress-nginx', function () {
   );
   after(() => fixture.stop());
 
-  it('have a connection each where that is requested', async () => {
+  it('have Connection: close with connection-proxy-header: close or proxy-http-version: 1.0', async () => {
     for (const { sendRequest, service } of closing) {
       await sendRequest();
       await sendRequest();
@@ -51,7 +51,7 @@ describe('requests to backends of ingress-nginx', function () {
     }
   });
 
-  it('end with 504 when the backend takes no more of the body', async () => {
+  it('get 504 when the backend stops reading the body for proxy-send-timeout', async () => {
     const upload = request({
       host: '127.0.0.1',
       port: fixture.ports.http,
@@ -69,7 +69,7 @@ describe('requests to backends of ingress-nginx', function () {
     expect(status).to.equal(504);
   });
 
-  it('are sent again within their time only', async () => {
+  it('are retried only within proxy-next-upstream-timeout', async () => {
     await Promise.all([late.sendRequest(), early.sendRequest()]);
     expect([late.service.requests.length, early.service.requests.length]).to.deep.equal([1, 3]);
   });
@@ -79,7 +79,7 @@ describe('requests to backends of ingress-nginx', function () {
     expect(new Set(responses.map(({ body }) => body)).size).to.equal(2);
   });
 
-  it('bring SameSite=None only to browsers that know it', async () => {
+  it('get a cookie with conditional SameSite=None only if the browser supports that value', async () => {
     const cookieFor = async (agent: string) =>
       String((await sticky.sendRequest('/', { headers: { 'user-agent': agent } })).headers['set-cookie']);
     expect(await cookieFor('Chrome/131.0')).to.include('SameSite=None');

@@ -10,7 +10,7 @@ const three = ['a', 'b', 'c'].map(
       response.end(name),
 );
 
-describe('balancing of ingress-nginx', function () {
+describe('load balancing annotations of ingress-nginx', function () {
   this.timeout(60_000);
   const fixture = new IngressFixture();
   const hashed = (name: string, variable: string) =>
@@ -39,7 +39,7 @@ describe('balancing of ingress-nginx', function () {
     return new Set(responses).size;
   };
 
-  it('send requests with the same value to the same endpoint, and others to all', async () => {
+  it('send requests with the same hash key to one endpoint, and spread different keys over all', async () => {
     expect(await responsesOf(() => byUri.sendRequest('/one?a=1'))).to.equal(1);
     expect(await responsesOf((index) => byUri.sendRequest(`/one?a=${String(index)}`))).to.equal(3);
     expect(await responsesOf(() => byHeader.sendRequest('/', { headers: { 'x-user': 'alice' } }))).to.equal(
@@ -51,7 +51,7 @@ describe('balancing of ingress-nginx', function () {
     expect(await responsesOf((index) => byAddress.sendRequest(`/${String(index)}`))).to.equal(1);
   });
 
-  it('report which variable tells nobody apart', async () => {
+  it('report an unsupported variable in upstream-hash-by', async () => {
     expect(await responsesOf(() => byNothing.sendRequest())).to.equal(3);
     expect(byNothing.problems()).to.match(/"\$msec" is not one of/);
   });

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
 
-describeOverProtocols('sizes of bodies of ingress-nginx', function (protocol) {
+describeOverProtocols('the proxy-body-size annotation of ingress-nginx', function (protocol) {
   this.timeout(60_000);
   const fixture = new IngressFixture(protocol);
   const small = fixture.ingress('small', 'proxy-body-size: 1k');
@@ -13,7 +13,7 @@ describeOverProtocols('sizes of bodies of ingress-nginx', function (protocol) {
   before(() => fixture.start());
   after(() => fixture.stop());
 
-  it('refuse larger bodies', async () => {
+  it('refuses larger bodies with 413, and falls back to 1m if it is invalid', async () => {
     const send = (length: number) => ({ method: 'POST', body: Buffer.alloc(length) });
     expect((await small.sendRequest('/', send(1024))).status).to.equal(200);
     expect((await small.sendRequest('/', send(1025))).status).to.equal(413);

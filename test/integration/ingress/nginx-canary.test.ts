@@ -46,7 +46,7 @@ describeOverProtocols('canaries of ingress-nginx', function (protocol) {
     expect(await isCanary(pattern, by('x-canary', 'asia-eu-'))).to.equal(false);
   });
 
-  it('are canaries in whichever way true is written', async () => {
+  it('are recognized with other spellings of canary: true', async () => {
     expect(await isCanary({ main: capital })).to.equal(false);
     expect(await isCanary({ main: capital }, by('x-canary', 'always'))).to.equal(true);
     expect(fixture.problemsOf('capital-canary')).to.deep.equal([]);
@@ -64,7 +64,7 @@ describeOverProtocols('canaries of ingress-nginx', function (protocol) {
     );
   });
 
-  it('get their share', async () => {
+  it('get the share of requests that canary-weight sets', async () => {
     const shareOf = async (served: { readonly main: FixtureIngress }) => {
       let canaries = 0;
       for (let time = 0; time < 40; time += 1) canaries += (await isCanary(served)) ? 1 : 0;
@@ -75,7 +75,7 @@ describeOverProtocols('canaries of ingress-nginx', function (protocol) {
     expect(await shareOf(idle)).to.equal(0);
   });
 
-  it('without an Ingress beside them get nothing, and report it', async () => {
+  it('get no requests without a main Ingress, which is reported', async () => {
     expect((await lost.main.sendRequest('/other')).body).to.equal('lost');
     expect(lost.canary.problems()).to.match(/no other Ingress of this namespace has the same host/);
     expect(weight.canary.problems()).to.deep.equal([]);

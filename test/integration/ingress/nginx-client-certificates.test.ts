@@ -17,7 +17,7 @@ const alice = showing(partners.client('alice'));
 const mallory = showing(outsiders.client('alice'));
 const server = showing(partners.server(['alice']));
 
-describe('certificates of clients, as ingress-nginx requests them', function () {
+describe('client certificates under the auth-tls annotations of ingress-nginx', function () {
   this.timeout(60_000);
   const fixture = new IngressFixture();
   const addSecret = (name: string, stringData: object, namespace = 'shop'): void => {
@@ -96,7 +96,7 @@ describe('certificates of clients, as ingress-nginx requests them', function () 
   before(() => fixture.start());
   after(() => fixture.stop());
 
-  it('allow a client that has one of the CA, and tell the backend whose it is', async () => {
+  it('are accepted only from the configured CA, and described to the backend in headers', async () => {
     expect((await on.sendRequest('/', nobody)).status).to.equal(400);
     expect((await on.sendRequest('/', mallory)).status).to.equal(400);
     expect((await on.sendRequest('/', server)).status).to.equal(400);
@@ -113,14 +113,14 @@ describe('certificates of clients, as ingress-nginx requests them', function () 
     expect(headers['ssl-client-cert']).to.match(/^-----BEGIN%20CERTIFICATE-----%0A.*-----%0A$/);
   });
 
-  it('are verified before a snippet runs, and give it their variables', async () => {
+  it('are verified before a snippet runs, and are available in its variables', async () => {
     expect((await scripted.sendRequest('/', mallory)).status).to.equal(400);
     expect((await scripted.sendRequest('/', alice)).body).to.match(
       /^SUCCESS CN=alice -----BEGIN%20CERTIFICATE/,
     );
   });
 
-  it('are requested at the whole host, and at no other', async () => {
+  it('are required by every Ingress of the host, and on no other host', async () => {
     for (const one of [beside, relaxed, strict]) {
       const path = `/${one.name}`;
       expect((await one.sendRequest(path, nobody)).status, one.name).to.equal(400);
@@ -131,7 +131,7 @@ describe('certificates of clients, as ingress-nginx requests them', function () 
     expect((await open.sendRequest('/', mallory)).status).to.equal(200);
   });
 
-  it('are requested at all hosts of an Ingress that shares one, which is reported', async () => {
+  it('are required on all hosts of an Ingress that shares a protected host, which is reported', async () => {
     expect((await wider.sendRequest('/wider', nobody)).status).to.equal(400);
     expect((await fixture.sendRequest({ host: 'wider.test', path: '/wider' })).status).to.equal(400);
     expect(wider.problems()).to.have.length(1);
@@ -141,7 +141,7 @@ describe('certificates of clients, as ingress-nginx requests them', function () 
     expect((await solver.sendRequest(challenge)).status).to.equal(200);
   });
 
-  it('are those of the CA of each host', async () => {
+  it('are verified against the CA of the requested host', async () => {
     expect((await other.sendRequest('/', alice)).status).to.equal(400);
     expect((await other.sendRequest('/', mallory)).status).to.equal(200);
   });
@@ -154,7 +154,7 @@ describe('certificates of clients, as ingress-nginx requests them', function () 
     expect(any.service.requests[0]?.headers['ssl-client-verify']).to.match(/^FAILED:/);
   });
 
-  it('are not made up by clients where nobody requests them', async () => {
+  it('cannot be forged through headers if verification is off', async () => {
     const headers = { 'ssl-client-verify': 'SUCCESS', 'ssl-client-subject-dn': 'CN=root' };
     expect((await off.sendRequest('/', { ...nobody, headers })).status).to.equal(200);
     const seen = off.service.requests[0]?.headers;
@@ -163,29 +163,29 @@ describe('certificates of clients, as ingress-nginx requests them', function () 
       .and.not.to.have.property('ssl-client-subject-dn');
   });
 
-  it('can be required to have a name', async () => {
+  it('must match auth-tls-match-cn', async () => {
     expect((await named.sendRequest('/', alice)).status).to.equal(200);
     expect((await named.sendRequest('/', nobody)).status).to.equal(400);
     expect((await bob.sendRequest('/', alice)).status).to.equal(403);
   });
 
-  it('send a client that has none to a page', async () => {
+  it('cause a redirect to auth-tls-error-page if they are missing', async () => {
     const { status, headers } = await page.sendRequest('/', nobody);
     expect([status, headers.location]).to.deep.equal([302, 'https://help.test/tls']);
     expect((await page.sendRequest('/', alice)).status).to.equal(200);
   });
 
-  it('are not got around without TLS', async () => {
+  it('cannot be bypassed over plain HTTP', async () => {
     expect((await plain.sendRequest('/')).status).to.equal(400);
     expect((await plain.sendRequest('/', alice)).status).to.equal(200);
   });
 
-  it('are needed besides everything else', async () => {
+  it('are required even with satisfy: any and an allowed address', async () => {
     expect((await either.sendRequest('/', nobody)).status).to.equal(400);
     expect((await either.sendRequest('/', alice)).status).to.equal(200);
   });
 
-  it('close what they guard when nobody can tell', async () => {
+  it('make the host fail closed if an annotation or the CA Secret is invalid', async () => {
     for (const [one, status] of closed) {
       expect((await one.sendRequest('/', alice)).status, one.name).to.equal(status);
       expect(one.problems(), one.name).to.have.length(1);
@@ -195,7 +195,7 @@ describe('certificates of clients, as ingress-nginx requests them', function () 
   });
 });
 
-describe('a CA of clients that is not there', function () {
+describe('a missing Secret with client CAs', function () {
   this.timeout(60_000);
   const fixture = new IngressFixture();
   const { certificate, privateKey } = selfSigned(['*.test']);
@@ -216,7 +216,7 @@ describe('a CA of clients that is not there', function () {
   before(() => fixture.start());
   after(() => fixture.stop());
 
-  it('closes its host and no other, also once migrated', async () => {
+  it('makes only its own host fail closed, also after migrate', async () => {
     for (const one of closed) expect((await one.sendRequest('/', alice)).status, one.name).to.equal(500);
     expect((await open.sendRequest('/', nobody)).status).to.equal(200);
   });

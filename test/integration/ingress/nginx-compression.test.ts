@@ -64,7 +64,7 @@ describe('compression of responses', function () {
       expect(decode(Buffer.from(body, 'latin1')).toString() === TEXT).to.equal(true);
     });
 
-  it('is by the coding that both like best', async () => {
+  it('uses the preferred coding among those that Accept-Encoding ranks highest', async () => {
     for (const [accepted, coding] of Object.entries({
       'gzip, br, zstd': 'br',
       'gzip, br;q=0.5': 'gzip',
@@ -73,7 +73,7 @@ describe('compression of responses', function () {
       expect((await site.sendRequest('/', taking(accepted))).headers['content-encoding']).to.equal(coding);
   });
 
-  it('leaves alone what is short, a picture, compressed, or not to be changed', async () => {
+  it('skips short bodies, images, encoded bodies and no-transform', async () => {
     for (const path of [
       '/short?content-length=3',
       '/?content-type=image/png',
@@ -95,7 +95,7 @@ describe('compression of responses', function () {
     expect(service.requests.filter(({ url }) => url === '/stored')).to.have.length(1);
   });
 
-  it('goes with a limit of speed', async () => {
+  it('works together with a response rate limit', async () => {
     expect(unzipped((await slow.sendRequest('/', taking('gzip'))).body)).to.equal(PAGE);
   });
 
@@ -107,7 +107,7 @@ describe('compression of responses', function () {
     }
   });
 
-  it('goes with the flow control of HTTP/2', async () => {
+  it('works with HTTP/2 flow control', async () => {
     const session = connect(`http://127.0.0.1:${fixture.ports.http}`);
     const bodies = await Promise.all(
       ['/large', '/trailers'].map((path) =>
@@ -118,7 +118,7 @@ describe('compression of responses', function () {
     expect(bodies.map((body) => gunzipSync(body).length)).to.deep.equal([TEXT.length, PAGE.length]);
   });
 
-  it('holds nothing back, and lets the backend go with the client', async () => {
+  it('flushes each chunk, and closes the backend response when the client disconnects', async () => {
     const response = await begin('/open');
     expect(String(await once(response.pipe(createGunzip()), 'data'))).to.equal('first');
     response.destroy();

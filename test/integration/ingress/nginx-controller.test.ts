@@ -249,7 +249,7 @@ describe('nginx_strict', function () {
   );
   after(() => fixture.stop());
 
-  it('refuses what ingress-nginx refuses', async () => {
+  it('refuses TRACE, bodies above 1m and unknown hosts, as ingress-nginx does', async () => {
     expect((await app.sendRequest('/', { method: 'TRACE' })).status).to.equal(405);
     const announced = { 'content-length': 1024 * 1024 + 1, expect: '100-continue' };
     expect((await app.sendRequest('/', { method: 'POST', headers: announced })).status).to.equal(413);
@@ -265,7 +265,7 @@ describe('nginx_strict', function () {
     });
   });
 
-  it('changes what ingress-nginx changes', async () => {
+  it('changes Host, response headers and rewritten paths as ingress-nginx does', async () => {
     const { headers } = await app.sendRequest('/', { headers: { 'x-forwarded-host': 'public.test' } });
     expect(headers).not.to.have.any.keys('server', 'x-accel-buffering');
     expect(service.requests.at(-1)?.headers.host).to.equal('public.test');

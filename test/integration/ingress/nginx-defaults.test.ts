@@ -44,7 +44,7 @@ describe('the ConfigMap of ingress-nginx', function () {
   );
   after(() => fixture.stop());
 
-  it('holds where an Ingress has no annotation', async () => {
+  it('applies where an Ingress has no annotation', async () => {
     expect((await usual.sendRequest()).status).to.equal(403);
     const { status, headers } = await open.sendRequest('/b?c=d');
     expect([status, headers.location]).to.deep.equal([302, 'https://outer.test/a']);
@@ -60,7 +60,7 @@ describe('the ConfigMap of ingress-nginx', function () {
     expect(statuses).to.deep.equal([200, 200, 429]);
   });
 
-  it('names headers for clients and backends', async () => {
+  it('sets and hides request and response headers', async () => {
     const { headers } = await open.sendRequest('/b?c=d');
     expect(headers).to.include({ 'x-frame-options': 'DENY', 'x-snippet': 'all' });
     expect(headers).not.to.have.property('x-powered-by');
@@ -72,7 +72,7 @@ describe('the ConfigMap of ingress-nginx', function () {
   });
 });
 
-describe('what the ConfigMap of ingress-nginx keeps out', function () {
+describe('block-cidrs in the ConfigMap of ingress-nginx', function () {
   this.timeout(60_000);
   const fixture = new IngressFixture();
   fixture.add(
@@ -88,7 +88,7 @@ describe('what the ConfigMap of ingress-nginx keeps out', function () {
   );
   after(() => fixture.stop());
 
-  it('stays out, whatever an Ingress allows', async () => {
+  it("denies a client even if an Ingress's allow list has its address", async () => {
     expect((await blocked.sendRequest()).status).to.equal(403);
     expect(blocked.problems()).to.deep.equal([]);
   });

@@ -32,27 +32,27 @@ describeOverProtocols('auth-type: digest of ingress-nginx', function (protocol) 
     return camera.sendRequest('/%7Ea?b,c', { headers: { authorization } });
   }
 
-  it('lets a user in at every worker, and keeps the credentials from the backend', async () => {
+  it('accepts one nonce on every worker, and removes the credentials for the backend', async () => {
     const nonce = await newNonce();
     for (let count = 1; count < 10; count++)
       expect((await sendRequest(nonce, { nc: `0000000${count}` })).status).to.equal(200);
     expect(camera.service.requests.at(-1)?.headers).not.to.have.property('authorization');
   });
 
-  it('takes a request once', async () => {
+  it('refuses a replayed request', async () => {
     const nonce = await newNonce();
     expect((await sendRequest(nonce)).status).to.equal(200);
     for (let time = 0; time < 10; time++)
       expect((await sendRequest(nonce)).headers['www-authenticate']).to.include('stale=true');
   });
 
-  it('refuses a wrong password, realm, address or nonce', async () => {
+  it('refuses a wrong password, user, URI or nonce', async () => {
     for (const wrong of [{ password: 'guess' }, { user: 'bob' }, { uri: '/other' }])
       expect((await sendRequest(await newNonce(), wrong)).status).to.equal(401);
     expect((await sendRequest(`${Date.now()}-a.b`)).status).to.equal(401);
   });
 
-  it('is closed when the realm has no user', async () => {
+  it('fails closed if the realm has no user', async () => {
     expect((await empty.sendRequest()).status).to.equal(500);
     expect(empty.problems()).to.match(/no htdigest entry for the realm "nobody"/);
   });

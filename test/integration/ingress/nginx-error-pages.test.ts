@@ -86,7 +86,7 @@ describe('error pages of ingress-nginx', function () {
   before(() => fixture.start());
   after(() => fixture.stop());
 
-  it('come from the default backend, which is told what went wrong', async () => {
+  it('come from the default backend, which gets X-Code and the other headers about the error', async () => {
     const reply = await shop.sendRequest('/404/toys?a=1', {
       headers: { accept: 'text/html', authorization: 'Basic eDp5' },
     });
@@ -108,7 +108,7 @@ describe('error pages of ingress-nginx', function () {
     expect(errors.requests.at(-1)?.headers['x-request-id']).to.match(/^[0-9a-f]{32}$/);
   });
 
-  it('are for the named statuses, whatever the method', async () => {
+  it('replace only the listed statuses, for any method', async () => {
     expect((await shop.sendRequest('/500')).body).to.equal('app');
     expect((await shop.sendRequest('/200')).body).to.equal('app');
     const posted = await shop.sendRequest('/503', { method: 'POST', body: 'text' });
@@ -118,25 +118,25 @@ describe('error pages of ingress-nginx', function () {
     expect(Number(head.headers['content-length'])).to.be.greaterThan(0);
   });
 
-  it('do not wait for the end of what they replace', async () => {
+  it('do not wait for the body of the replaced response', async () => {
     for (let time = 0; time < 3; time += 1)
       expect(seen(await shop.sendRequest('/404/endless')).url).to.equal('/');
   });
 
-  it('are for errors of the gateway as well', async () => {
+  it("also replace the gateway's own errors", async () => {
     const large = { method: 'POST', body: Buffer.alloc(200_000, 'x') };
     for (const { sendRequest } of [shop, ofGateway])
       expect(seen(await sendRequest('/', large)).published['x-code']).to.equal('413');
     expect((await ofGateway.sendRequest('/404')).body).to.equal('app');
   });
 
-  it('leave what browsers need to request a password', async () => {
+  it('keep the WWW-Authenticate header of a 401', async () => {
     const reply = await guarded.sendRequest();
     expect(reply.status).to.equal(418);
     expect(reply.headers['www-authenticate']).to.match(/^Basic realm="Restricted"/);
   });
 
-  it('stand for a Service that nobody is behind', async () => {
+  it('are served for a Service that is missing or has no endpoints', async () => {
     for (const { sendRequest, service } of [idle, gone]) {
       const reply = await sendRequest('/style.css?a=1');
       expect(reply.status).to.equal(418);
@@ -150,14 +150,14 @@ describe('error pages of ingress-nginx', function () {
     expect((await limited.sendRequest()).status).to.equal(403);
   });
 
-  it('are plain while the default backend does not respond', async () => {
+  it('fall back to plain text if the default backend does not respond', async () => {
     for (const { sendRequest } of [broken, silent]) {
       const reply = await sendRequest('/404');
       expect([reply.status, reply.body]).to.deep.equal([404, '404 Not Found\n']);
     }
   });
 
-  it('are told of when nobody has them', async () => {
+  it('are skipped and reported if their Service is missing', async () => {
     for (const { sendRequest, problems } of [missing, alone]) {
       expect((await sendRequest('/404')).body).to.equal('app');
       expect(problems()).to.have.length(1);

@@ -74,7 +74,7 @@ describe('external authentication of ingress-nginx', function () {
     ]);
   });
 
-  it('sends users to sign in, and queries whoever serves the path of the same host', async () => {
+  it('redirects to auth-signin, and calls the Service that serves an auth-url on the same host', async () => {
     const reply = await signIn.sendRequest('/toys?a=1');
     expect([reply.status, reply.headers.location]).to.deep.equal([302, '/oauth2/start?rd=%2Ftoys%3Fa%3D1']);
     expect((await signIn.sendRequest('/toys', alice)).status).to.equal(200);
@@ -92,7 +92,7 @@ describe('external authentication of ingress-nginx', function () {
     expect((await misspelled.sendRequest()).status).to.equal(302);
   });
 
-  it('understands what its services request', async () => {
+  it('supports the annotations that Authelia and authentik need', async () => {
     expect((await authelia.sendRequest('/a')).headers.location).to.equal(
       'https://login.test?rm=GET&rd=http%3A%2F%2Fauthelia.test%2Fa',
     );
@@ -107,7 +107,7 @@ describe('external authentication of ingress-nginx', function () {
     expect([...authelia.problems(), ...authentik.problems()]).to.deep.equal([]);
   });
 
-  it('remembers responses', async () => {
+  it('caches the decisions of the service', async () => {
     const before = auth.requests.length;
     for (let time = 0; time < 3; time += 1)
       expect((await remembered.sendRequest('/', alice)).status).to.equal(200);

@@ -91,7 +91,7 @@ describeOverProtocols('FastCGI applications behind Ingresses', function (protoco
     application.stop();
   });
 
-  it('are told the request, and which script is meant', async () => {
+  it('get the request and the script name as CGI parameters', async () => {
     const long = 'x'.repeat(300);
     expect(await published('/a%20b/?q=1', { headers: { 'x-long': [long, 'y'] } })).to.include({
       SCRIPT_FILENAME: '/www/a b/index.php',
@@ -104,7 +104,7 @@ describeOverProtocols('FastCGI applications behind Ingresses', function (protoco
     expect(blog.problems()).to.deep.equal([]);
   });
 
-  it('get the requested URI behind a rewrite, and the script that it names', async () => {
+  it('get the original REQUEST_URI after a rewrite, and the rewritten script name', async () => {
     for (const site of [routed, bySnippet]) {
       expect((await site.sendRequest('/shop/a%20b?page=2&&x')).status).to.equal(201);
       expect(latest).to.include({
@@ -130,11 +130,11 @@ describeOverProtocols('FastCGI applications behind Ingresses', function (protoco
     }
   });
 
-  it('run no script of another folder than the routes saw', async () => {
+  it('get an encoded slash undecoded in SCRIPT_FILENAME, so that it cannot select another directory', async () => {
     expect((await published('/admin%2Fa.php'))['SCRIPT_FILENAME']).to.equal('/www/admin%2Fa.php');
   });
 
-  it('get no variable that a client has disguised', async () => {
+  it('get no variable from the Proxy header or from a header with an underscore', async () => {
     const variables = await published('/', {
       headers: { proxy: 'a.test', x_user: 'root', 'x-other': 'kept' },
     });
@@ -142,7 +142,7 @@ describeOverProtocols('FastCGI applications behind Ingresses', function (protoco
   });
 
   for (const [how, headers] of Object.entries({ with: {}, without: { 'transfer-encoding': 'chunked' } }))
-    it(`get and give every byte of a large body ${how} a length`, async () => {
+    it(`receive and return a large body intact, ${how} a length`, async () => {
       const body = randomBytes(6_000_000);
       const echoed = await blog.sendRequest('/', { method: 'POST', headers, body });
       expect(Buffer.from(echoed.body, 'latin1').equals(body)).to.equal(true);
@@ -158,15 +158,15 @@ describeOverProtocols('FastCGI applications behind Ingresses', function (protoco
     }
   });
 
-  it('are 502 when they speak something else', async () => {
+  it('cause a 502 if they respond in another protocol', async () => {
     expect((await blog.sendRequest('/http')).status).to.equal(502);
   });
 
-  it('do not give half a response for a whole one', async () => {
+  it('cause an aborted response if they crash while responding', async () => {
     expect(await blog.sendRequest('/crash').catch((error: unknown) => error)).to.be.instanceOf(Error);
   });
 
-  it('are not queried without their parameters', async () => {
+  it('fail closed if the ConfigMap with their parameters is missing', async () => {
     expect((await lost.sendRequest()).status).to.equal(503);
     expect(lost.problems()).to.match(/ConfigMap shop\/missing, which does not exist/);
   });

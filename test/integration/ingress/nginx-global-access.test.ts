@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 import * as k8s from '../../support/manifests.js';
 
-describe('clients that the ConfigMap of ingress-nginx denies and allows', function () {
+describe('the global access settings in the ConfigMap of ingress-nginx', function () {
   this.timeout(60_000);
   const fixture = new IngressFixture();
   fixture.add(
@@ -28,7 +28,7 @@ describe('clients that the ConfigMap of ingress-nginx denies and allows', functi
   before(() => fixture.start({ isMigrated: false, ingress: { nginx_configmap: 'nginx/controller' } }));
   after(() => fixture.stop());
 
-  it('by User-Agent and Referer', async () => {
+  it('deny clients by User-Agent and Referer', async () => {
     const statuses = {
       'A CRAWLER/2': 403,
       Bot1: 403,
@@ -46,7 +46,7 @@ describe('clients that the ConfigMap of ingress-nginx denies and allows', functi
     );
   });
 
-  it('without password or TLS at some paths, but not from every address', async () => {
+  it('exempt the listed paths from authentication and the HTTPS redirect, but not from the allow list', async () => {
     const requests = [guarded, secure, office].flatMap(({ sendRequest }) => [
       sendRequest('/healthz'),
       sendRequest('/'),
@@ -56,7 +56,7 @@ describe('clients that the ConfigMap of ingress-nginx denies and allows', functi
     ]);
   });
 
-  it('never with the header Proxy', async () => {
+  it('never let the Proxy header reach a backend', async () => {
     await site.sendRequest('/', { headers: { proxy: 'a.test', 'x-other': 'kept' } });
     expect(site.service.requests.at(-1)?.headers)
       .to.include({ 'x-other': 'kept' })

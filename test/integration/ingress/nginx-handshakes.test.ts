@@ -75,7 +75,7 @@ for (const transport of ['handle', 'net'])
       key: privateKey,
     });
 
-    it('have the ciphers and versions of their own host, though hosts share a certificate', async () => {
+    it('use the ciphers and TLS versions of each host, even if hosts share a certificate', async () => {
       expect(await cipherOf('strict', SHORT)).to.equal('refused');
       expect(await cipherOf('strict', LONG)).to.equal(LONG);
       expect((await strict.sendRequest('/', { isSecure: true })).status).to.equal(200);
@@ -84,12 +84,12 @@ for (const transport of ['handle', 'net'])
       expect(await cipherOf('polite', `${LONG}:${SHORT}`)).to.equal(LONG);
     });
 
-    it('have the usual ones where the list is wrong', async () => {
+    it('use the default ciphers if ssl-ciphers is invalid', async () => {
       expect(await cipherOf('wrong', `${LONG}:${SHORT}`)).to.equal(SHORT);
       expect(wrong.problems()).to.match(/"NOTHING" contains no cipher/);
     });
 
-    it('take the chain of a client, also when it comes again', async () => {
+    it("verify a client's certificate chain up to auth-tls-verify-depth, also if the client offers to resume a session", async () => {
       const chain = shown(branch.client('bob'), branch.certificate);
       const { status, session } = await visit('deep', chain);
       expect(status).to.equal('200');
@@ -102,7 +102,7 @@ for (const transport of ['handle', 'net'])
       expect((await visit('listed', shown(gone))).status).to.equal('400');
     });
 
-    it('with backends are as they are requested', async () => {
+    it('with backends follow the proxy-ssl annotations and AUTO_HTTP', async () => {
       expect((await old.sendRequest('/', { isSecure: true })).body).to.equal(LONG);
       expect((await auto.sendRequest()).body).to.equal('plain');
       expect((await auto.sendRequest('/', { isSecure: true })).body).to.match(/^TLS_/);

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 import * as k8s from '../../support/manifests.js';
 
-describe('headers of ingress-nginx', function () {
+describe('header annotations of ingress-nginx', function () {
   this.timeout(60_000);
   const fixture = new IngressFixture();
   fixture.add(k8s.configMap('shop/headers', { 'X-Frame-Options': 'DENY', 'X-Price': '$5' }));
@@ -48,14 +48,14 @@ describe('headers of ingress-nginx', function () {
     expect(some.problems()).to.match(/"b a d"/);
   });
 
-  it('are added to responses as a ConfigMap has them, or nothing is served', async () => {
+  it('add the response headers of a ConfigMap, and fail closed if it is missing', async () => {
     const { headers } = await custom.sendRequest();
     expect([headers['x-frame-options'], headers['x-price']]).to.deep.equal(['DENY', '$5']);
     expect((await lost.sendRequest()).status).to.equal(503);
     expect(custom.problems()).to.deep.equal([]);
   });
 
-  it('tell backends the host that they want to receive', async () => {
+  it('set the Host header for the backend with upstream-vhost', async () => {
     await mesh.sendRequest();
     const [requests] = mesh.service.requests;
     expect(requests?.headers.host).to.equal('mesh.shop.svc.cluster.local');

@@ -20,18 +20,18 @@ describe('hosts that annotations of ingress-nginx add', function () {
 
   const bodyAt = async (host: string, path = '/') => (await fixture.sendRequest({ host, path })).body;
 
-  it('have everything of the host that they stand for, whichever Ingress brings it', async () => {
+  it('serve all paths of their main host, from every Ingress', async () => {
     expect(await bodyAt('store.test')).to.equal('shop');
     expect(await bodyAt('eu.shops.test')).to.equal('shop');
     expect(await bodyAt('store.test', '/cart/1')).to.equal('cart');
   });
 
-  it('leave a host to the Ingress that has a rule for it', async () => {
+  it('do not take over a host for which an Ingress has a rule', async () => {
     expect(await bodyAt('taken.test')).to.equal('taken');
     expect(await bodyAt('www.two.test')).to.equal('both-www');
   });
 
-  it('are told of when they are none', () => {
+  it('are reported if server-alias has an unsupported name', () => {
     expect(shop.problems()).to.match(/~\^www/);
   });
 

@@ -44,7 +44,7 @@ describe('limits of ingress-nginx', function () {
     return statuses;
   };
 
-  it('respond with 503 to a client that has used up the burst, which comes after a request in time', async () => {
+  it('respond with 503 once a client has used its burst plus one request', async () => {
     const begun = performance.now();
     // A migrated policy does not refill gradually, so only the Ingress gets these requests.
     const send = () => sendRequest(fixture.ports, { host: 'per-second.test', path: '/' });
@@ -63,11 +63,11 @@ describe('limits of ingress-nginx', function () {
     expect([await of('a'), await of('a'), await of('a'), await of('b')]).to.deep.equal([200, 200, 429, 200]);
   });
 
-  it('are not for addresses that are excepted', async () => {
+  it('do not apply to the addresses in limit-whitelist', async () => {
     expect(await statusesOf(excepted, 7)).to.deep.equal(Array.from({ length: 7 }, () => 200));
   });
 
-  it('count the requests of a client that are in progress', async () => {
+  it("count a client's concurrent requests for limit-connections", async () => {
     const received = [connections.sendRequest(), connections.sendRequest()];
     await until(() => waiting.length === 4);
     expect((await connections.sendRequest()).status).to.equal(503);
@@ -78,13 +78,13 @@ describe('limits of ingress-nginx', function () {
     expect((await next).status).to.equal(200);
   });
 
-  it('hold back what is longer than the first kilobytes', async () => {
+  it('throttle a response to limit-rate after limit-rate-after', async () => {
     const begun = performance.now();
     expect((await held.sendRequest()).body).to.have.length(4096);
     expect(performance.now() - begun).to.be.greaterThan(800);
   });
 
-  it('close what they guard when they cannot be read', async () => {
+  it('fail closed if an annotation is invalid', async () => {
     expect((await unread.sendRequest()).status).to.equal(503);
     expect(unread.problems()).to.match(/must be a whole number/);
     expect((await unlimited.sendRequest()).status).to.equal(503);

@@ -39,7 +39,7 @@ proxy-cookie-path: /app/ /
   before(() => fixture.start());
   after(() => fixture.stop());
 
-  it('are changed to the locations that clients know', async () => {
+  it('are rewritten by proxy-redirect-from, proxy-cookie-domain and proxy-cookie-path', async () => {
     const { headers } = await moved.sendRequest();
     expect(headers.location).to.equal('https://shop.test/start');
     expect(headers['refresh']).to.equal('5; url=https://shop.test/later');
@@ -58,7 +58,7 @@ proxy-cookie-path: /app/ /
     expect(matched.problems()).to.deep.equal([]);
   });
 
-  it('stay as they are where nothing can be changed', async () => {
+  it('stay unchanged if the annotations are default, off or invalid', async () => {
     const { headers } = await kept.sendRequest();
     expect(headers.location).to.equal('http://inner.test/app/start');
     expect(headers['set-cookie']?.[0]).to.match(/Path=\/app\/x; Domain=.Inner.test/);

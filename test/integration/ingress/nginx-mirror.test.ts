@@ -43,7 +43,7 @@ describeOverProtocols('mirrors of ingress-nginx', function (protocol) {
     expect(plain.requests[0]?.headers).not.to.have.property('x-secret');
   });
 
-  it('leave out the body, and name another host', async () => {
+  it('omit the body and set Host if the annotations say so', async () => {
     expect((await changed.sendRequest('/a?b=c', { method: 'POST', body: 'text' })).body).to.equal('changed');
     await until(() => bare.requests.length > 0);
     const [{ method, url, headers } = { method: '', url: '', headers: {} }] = bare.requests;
@@ -79,7 +79,7 @@ describeOverProtocols('mirrors of ingress-nginx', function (protocol) {
   });
 });
 
-describeOverProtocols('copies of requests', function (protocol) {
+describeOverProtocols('mirrored requests', function (protocol) {
   this.timeout(60_000);
   const fixture = new IngressFixture(protocol);
   const shop = fixture.ingress('shop', '{rewrite-target: /new}', { paths: { '/old': 'Prefix' } });
@@ -108,7 +108,7 @@ describeOverProtocols('copies of requests', function (protocol) {
     outside.stop();
   });
 
-  it('go where a policy specifies, with TLS, as the client has sent them', async () => {
+  it("go to the policy's HTTPS URL, with the path from before the rewrite", async () => {
     expect((await shop.sendRequest('/old/a?b=c')).body).to.equal('shop');
     expect(shop.service.requests[0]?.url).to.equal('/new?b=c');
     await until(() => requests.length > 0);

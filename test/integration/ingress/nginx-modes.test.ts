@@ -131,7 +131,7 @@ for (const isStrict of [false, true])
     );
     after(() => fixture.stop());
 
-    it(`select paths and protocols ${isStrict ? 'as the controller does' : 'as earlier releases do'}`, async () => {
+    it(`select paths and protocols ${isStrict ? 'as ingress-nginx does' : "by the gateway's own rules"}`, async () => {
       const responses = await Promise.all([
         site.sendRequest('/public/a'),
         site.sendRequest('/publications'),
@@ -173,7 +173,7 @@ for (const isStrict of [false, true])
       expect((await unlisted.sendRequest()).status).to.equal(isStrict ? 308 : 200);
     });
 
-    it('respond to probes despite the annotations for unmatched paths', async () => {
+    it('respond to /healthz with 200 where it matches no path, despite their annotations', async () => {
       for (const one of [partial, moved, away])
         expect(await one.sendRequest('/healthz'), one.name).to.include({ status: 200, body: '' });
       expect((await site.sendRequest('/healthz')).status).to.equal(403);
@@ -184,7 +184,7 @@ for (const isStrict of [false, true])
         expect((await covered.sendRequest()).status).to.equal(308);
       });
     else
-      it('keep the host and the fragment around a group', async () => {
+      it('keep the host and the fragment of a redirect target that has a capture group', async () => {
         for (const one of anchored)
           expect((await one.sendRequest('/old/.a')).headers.location, one.name).to.equal(
             'https://new.test/.a#top',
@@ -197,7 +197,7 @@ for (const isStrict of [false, true])
       expect((await located.sendRequest('/other')).status).to.equal(404);
     });
 
-    it('let no second slash pass a lookahead', async () => {
+    it('do not let a double or encoded slash bypass a negative lookahead', async () => {
       expect((await lookahead.sendRequest('//other')).body).to.equal('//other');
       for (const path of ['//internal', '/%2Finternal', '/a%2F..%2Finternal'])
         for (const one of [lookahead, escaped])
@@ -225,19 +225,19 @@ for (const isStrict of [false, true])
     });
 
     if (!isStrict)
-      it('keep a group out of the host of a redirect', async () => {
+      it('do not let a capture group extend the host of a redirect', async () => {
         expect((await bare.sendRequest('/old/.other.test/x')).headers.location).to.equal(
           'https://new.test/.other.test/x',
         );
       });
 
-    it('send no inherited TLS to a port that others use, and by default to none that may be plain', async () => {
+    it('let a canary inherit backend TLS only on an unshared port, which by default must declare TLS', async () => {
       for (const one of [preview, routed])
         expect((await one.sendRequest()).body, one.name).to.equal('1.1 plain');
       expect((await undeclared.sendRequest()).body).to.equal(isStrict ? '1.1 TLS' : '1.1 plain');
     });
 
-    it('fill targets with the groups of the matched path', async () => {
+    it('fill rewrite-target with the capture groups of the matched path', async () => {
       expect((await group.sendRequest('/api/x?q')).body).to.equal('/x?q');
       expect((await away.sendRequest('/api/x')).headers.location).to.equal('https://new.test/x');
       expect((await moved.sendRequest('/old/x')).headers.location).to.equal('https://new.test/x');

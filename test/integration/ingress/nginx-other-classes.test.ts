@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 import * as k8s from '../../support/manifests.js';
 
-describe('annotations of ingress-nginx at an Ingress of another class', function () {
+describe('ingress-nginx annotations on an Ingress of another class', function () {
   this.timeout(60_000);
   const fixture = new IngressFixture();
   fixture.add(k8s.ingressClass('trickster', 'trickstercache.org/gateway-controller'));
@@ -21,14 +21,14 @@ describe('annotations of ingress-nginx at an Ingress of another class', function
   before(() => fixture.start());
   after(() => fixture.stop());
 
-  it('keep everybody out where they were to keep out somebody', async () => {
+  it('make the Ingress fail closed if they restrict access', async () => {
     for (const one of guarded) {
       expect((await one.sendRequest()).status, one.name).to.equal(503);
       expect(one.problems(), one.name).to.match(/is ignored.*nginx_annotations/);
     }
   });
 
-  it('change nothing else, and report it', async () => {
+  it('are ignored and reported if they do not restrict access', async () => {
     expect((await rewritten.sendRequest('/old')).status).to.equal(200);
     expect(rewritten.service.requests[0]?.url).to.equal('/old');
     expect(rewritten.problems()).to.match(/rewrite-target"\] is ignored/);

@@ -76,12 +76,12 @@ describe('limits in http-snippet', function () {
   before(() => fixture.start({ ingress: { nginx_configmap: 'shop/nginx' } }));
   after(() => fixture.stop());
 
-  it('become rate limits, and one that cannot is reported and closes nothing', async () => {
+  it('become rate limits, and an unsupported one is reported and skipped', async () => {
     expect(await statusesOf(plain)).to.deep.equal([200, 200, 429]);
     expect(plain.problems().join()).to.match(/limit_conn.*served without this limit/);
   });
 
-  it('give way to the limit of a location, with its exempt networks', async () => {
+  it('are overridden by the limit of a location, including its exempt networks', async () => {
     expect(await statusesOf(exempt)).to.deep.equal([200, 200, 200]);
   });
 });

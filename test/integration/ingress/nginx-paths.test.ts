@@ -43,7 +43,7 @@ describe('paths and redirects of ingress-nginx', function () {
   before(() => fixture.start({ listeners: { default: { trusted_proxies: ['127.0.0.1'] } } }));
   after(() => fixture.stop());
 
-  it('rewrite paths to what groups have caught', async () => {
+  it('rewrite a path with its capture groups', async () => {
     expect((await captured.sendRequest('/api/a/b?c=d')).body).to.equal('captured');
     expect((await captured.sendRequest('/api')).status).to.equal(200);
     expect((await captured.sendRequest('//api/a')).status).to.equal(200);
@@ -71,12 +71,12 @@ describe('paths and redirects of ingress-nginx', function () {
     expect((await neighbour.sendRequest('/api/with/a/long/PATH/and/more')).body).to.equal('neighbour');
   });
 
-  it('are those that people write, as clients send them', async () => {
+  it('match a path with spaces and non-ASCII characters in its percent-encoded form', async () => {
     expect((await written.sendRequest('/caf%C3%A9%20au%20lait/1')).status).to.equal(200);
     expect((await written.sendRequest('/caf')).status).to.equal(404);
   });
 
-  it('leave a path that is the target as it is', async () => {
+  it('do not rewrite requests under a path that equals rewrite-target', async () => {
     await toRoot.sendRequest('/stays');
     await toRoot.sendRequest('/old/page');
     expect(toRoot.service.requests.map(({ url }) => url)).to.deep.equal(['/stays', '/']);
@@ -104,7 +104,7 @@ describe('paths and redirects of ingress-nginx', function () {
     ]);
   });
 
-  it('send those who request the root to the application', async () => {
+  it('redirect / to app-root', async () => {
     const root = await appRoot.sendRequest('/');
     expect([root.status, root.headers.location?.replace(/:[0-9]+/, '')]).to.deep.equal([
       302,
@@ -113,14 +113,14 @@ describe('paths and redirects of ingress-nginx', function () {
     expect((await appRoot.sendRequest('/app')).status).to.equal(200);
   });
 
-  it('redirect to https also where the certificate is elsewhere', async () => {
+  it('redirect to HTTPS with force-ssl-redirect, unless a proxy has terminated TLS', async () => {
     const plain = await forced.sendRequest('/a?b=c');
     expect([plain.status, plain.headers.location]).to.deep.equal([308, 'https://forced.test/a?b=c']);
     const behind = await forced.sendRequest('/', { headers: { 'x-forwarded-proto': 'https' } });
     expect(behind.status).to.equal(200);
   });
 
-  it('report what cannot be read, and serve the rest', async () => {
+  it('report invalid annotations, and still serve the Ingress', async () => {
     expect((await bad.sendRequest('/')).status).to.equal(200);
     expect(bad.problems()).to.have.length(4);
   });

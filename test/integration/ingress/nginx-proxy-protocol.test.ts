@@ -56,7 +56,7 @@ describe('clients behind the PROXY protocol', function () {
   describe('with proxy_protocol_headers: source [extended]', () => {
     const send = behind({ proxy_protocol_headers: 'source' });
 
-    it('are described only by a trusted source', async () => {
+    it('have their forwarding headers trusted only if the PROXY source is a trusted proxy', async () => {
       expect(await send(CLIENT)).to.equal(`http open.test ${CLIENT}`);
       expect(await send(CDN)).to.equal(`https claimed.test 192.0.2.1, ${CDN}`);
     });
@@ -85,7 +85,7 @@ describe('clients behind the PROXY protocol', function () {
     const usual = behind({}, '{use-proxy-protocol: "true"}');
     const both = behind({}, '{use-proxy-protocol: "true", use-forwarded-headers: "true"}', true);
 
-    it('are described by headers only with use-forwarded-headers, or without nginx_strict', async () => {
+    it('have their forwarding headers trusted only with use-forwarded-headers, or without nginx_strict', async () => {
       expect(await alone(CLIENT)).to.equal(`http open.test ${CLIENT}`);
       expect(await both(CLIENT)).to.equal(`https claimed.test ${CLIENT}`);
       expect(await usual(CLIENT)).to.equal(`https claimed.test 192.0.2.1, ${CLIENT}`);

@@ -15,12 +15,12 @@ describe('the Location of redirects of ingress-nginx', function () {
   before(() => fixture.start());
   after(() => fixture.stop());
 
-  it('is relative on demand, where the host stays', async () => {
+  it('is relative with relative-redirects, unless the host changes', async () => {
     expect((await near.sendRequest('/old')).headers.location).to.equal('/new');
     expect((await far.sendRequest('/old')).headers.location).to.equal('https://other.test/new');
   });
 
-  it('loses the slash at the end of its path on demand', async () => {
+  it('loses its trailing slash with preserve-trailing-slash: false', async () => {
     expect((await cut.sendRequest('/a/')).headers.location).to.equal('https://cut.test/a');
     expect((await cut.sendRequest('/a?to=/')).headers.location).to.equal('https://cut.test/a?to=/');
   });

@@ -69,7 +69,7 @@ describeOverProtocols('snippets together with other features', function (protoco
   before(() => fixture.start({ isMigrated: false }));
   after(() => fixture.stop());
 
-  it('pass on what the authentication service returns, and nothing else of it', async () => {
+  it('get the response headers of the authentication service, and forward only the selected ones', async () => {
     const { headers } = await signedIn.sendRequest('/a?b', {
       headers: { cookie: 'user=ann', 'x-user': 'root' },
     });
@@ -122,7 +122,7 @@ describeOverProtocols('snippets together with other features', function (protoco
     expect(uncached.problems()).to.match(/\$geoip_city is not available, so nothing is cached/);
   });
 
-  it('substitute in a body that is larger than the windows of HTTP/1.1 and HTTP/2', async () => {
+  it('apply sub_filter to a body that is larger than the flow-control windows of HTTP/1.1 and HTTP/2', async () => {
     const want = LARGE.replaceAll('old', 'newer');
     expect((await large.sendRequest()).body === want).to.equal(true);
     const session = connect(`http://127.0.0.1:${String(fixture.ports.http)}`);
@@ -132,7 +132,7 @@ describeOverProtocols('snippets together with other features', function (protoco
     expect(body === want).to.equal(true);
   });
 
-  it('run after the access controls of other policies, and keep credentials for the rule of a rewrite', async () => {
+  it('run after the access controls of other policies, and keep the credentials for the rule that a rewrite leads to', async () => {
     expect((await rerouted.sendRequest('/own')).status).to.equal(401);
     const { body } = await rerouted.sendRequest('/old/a', {
       headers: { authorization: `Basic ${btoa('ann:secret')}` },

@@ -165,7 +165,7 @@ describe('snippets of ingress-nginx', function () {
     expect((await growing.sendRequest('/a')).status).to.equal(500);
   });
 
-  it('of servers apply to their whole hosts, whichever Ingress serves a path', async () => {
+  it('in server-snippet apply to the whole host, whichever Ingress serves a path', async () => {
     expect((await ruled.sendRequest()).status).to.equal(403);
     expect((await besideRuled.sendRequest('/z-ruled')).status).to.equal(403);
     expect((await besideMoved.sendRequest('/z-moved?a')).headers.location).to.equal(
@@ -174,13 +174,13 @@ describe('snippets of ingress-nginx', function () {
     expect((await moved.sendRequest('/b')).status).to.equal(301);
   });
 
-  it('of servers leave lists of addresses and headers to locations that have their own', async () => {
+  it('in server-snippet are overridden by the address rules and headers of a location', async () => {
     const { status, headers } = await listed.sendRequest('/z-listed');
     expect(status).to.equal(200);
     expect(headers).to.include({ 'x-server': 'yes', 'x-both': 'location' });
   });
 
-  it('of servers do not reach the other hosts of an Ingress', async () => {
+  it('in server-snippet do not apply to the other hosts of an Ingress', async () => {
     expect((await fixture.sendRequest({ host: 'z-wider.test', path: '/z-wider' })).status).to.equal(200);
     expect((await wider.sendRequest('/z-wider')).status).to.equal(403);
   });

@@ -12,7 +12,7 @@ const notify: Response = (request, response) => {
   response.end(encrypted ? `TLS for ${servername}` : 'plain');
 };
 
-describe('TLS that ends at backends of ingress-nginx', function () {
+describe('ssl-passthrough of ingress-nginx', function () {
   this.timeout(60_000);
   const fixture = new IngressFixture();
   const through = fixture.ingress('through', '{ssl-passthrough: true, force-ssl-redirect: true}', {
@@ -28,7 +28,7 @@ describe('TLS that ends at backends of ingress-nginx', function () {
   before(() => fixture.start());
   after(() => fixture.stop());
 
-  it('reaches them as it is, and others are sent to it', async () => {
+  it('passes TLS connections to the backend, and redirects plain HTTP to HTTPS', async () => {
     expect((await through.sendRequest('/', { isSecure: true })).body).to.equal('TLS for through.test');
     expect((await through.sendRequest()).status).to.equal(308);
     expect(through.problems()).to.deep.equal([]);

@@ -18,18 +18,18 @@ describe('hosts of ingress-nginx with a certificate', function () {
   before(() => fixture.start());
   after(() => fixture.stop());
 
-  it('tell browsers to come with TLS', async () => {
+  it('send Strict-Transport-Security', async () => {
     const { headers, body } = await shop.sendRequest('/', { isSecure: true });
     expect(body).to.equal('shop');
     expect(headers['strict-transport-security']).to.equal('max-age=31536000; includeSubDomains');
   });
 
-  it('redirect to TLS, but for challenges of certificates', async () => {
+  it('redirect to HTTPS, except for ACME challenges', async () => {
     expect((await shop.sendRequest('/a/')).headers.location).to.equal('https://shop.test/a/');
     expect((await shop.sendRequest('/.well-known/acme-challenge/abc')).status).to.equal(200);
   });
 
-  it('have their other names behind the same certificate', async () => {
+  it('serve their aliases and www redirects with the same certificate', async () => {
     const alias = await fixture.sendRequest({ host: 'store.test', path: '/' }, { isSecure: true });
     expect(alias.body).to.equal('shop');
     const www = await fixture.sendRequest({ host: 'www.shop.test', path: '/a' }, { isSecure: true });
@@ -52,12 +52,12 @@ describe('hosts of ingress-nginx without a certificate of their own', function (
     };
   };
 
-  describe('have the default certificate', () => {
+  describe('with a default certificate', () => {
     const { fixture, listed, unlisted, forced } = fixtureOf();
     before(() => fixture.start({ tls: { default_certificate: 'infra/usual' } }));
     after(() => fixture.stop());
 
-    it('and are served over TLS', async () => {
+    it('are served over TLS', async () => {
       for (const one of [listed, unlisted, forced]) {
         const { status, headers } = await one.sendRequest('/', { isSecure: true });
         expect(status, one.name).to.equal(200);
@@ -66,19 +66,19 @@ describe('hosts of ingress-nginx without a certificate of their own', function (
       }
     });
 
-    it('and send clients there when they are listed, or have to', async () => {
+    it('redirect to HTTPS only if spec.tls lists them, or with force-ssl-redirect', async () => {
       expect((await listed.sendRequest('/a')).headers.location).to.equal('https://listed.test/a');
       expect((await forced.sendRequest('/a')).headers.location).to.equal('https://forced.test/a');
       expect((await unlisted.sendRequest()).status).to.equal(200);
     });
   });
 
-  describe('are served without TLS where there is no default certificate', () => {
+  describe('without a default certificate', () => {
     const { fixture, listed, unlisted } = fixtureOf();
     before(() => fixture.start());
     after(() => fixture.stop());
 
-    it('and whoever has listed them is told', async () => {
+    it('are served over plain HTTP, with a warning if spec.tls lists them', async () => {
       expect((await listed.sendRequest()).status).to.equal(200);
       expect(listed.problems()).to.match(/spec\.tls\[0\] names no Secret/);
       expect(unlisted.problems()).to.deep.equal([]);

@@ -57,15 +57,15 @@ spec:
       .and.contain('bypasses TricksterTrafficPolicy office');
   });
 
-  it('names an access key that protects nothing, and its replacement', () => {
+  it('names a ConfigMap key for access control that has no effect, and its replacement', () => {
     expect(text).to.match(/allowlist-source-range"\] protects nothing.*: use whitelist-source-range/);
   });
 
-  it('names a certificate without a host', () => {
+  it('names an ignored certificate whose spec.tls entry lists no host', () => {
     expect(text).to.contain('default certificate instead of Secret shop/own');
   });
 
-  it('finds no conflict with a trusted solver that has a short token', () => {
+  it('reports no host conflict for a trusted ACME solver whose token is short', () => {
     expect(fixture.problemsOf('solver').join()).to.contain('solvers/web').and.not.contain('site.test');
   });
 

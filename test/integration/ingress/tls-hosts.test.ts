@@ -52,7 +52,7 @@ describe('the hosts of Ingresses over TLS', function () {
   after(() => fixture.stop());
 
   for (const servername of ['', 'origin.test', 'a.corp.test']) {
-    it(`are served with ${servername || 'no server name'}, unless they need their own handshake`, async () => {
+    it(`are served on a connection with ${servername || 'no server name'}, unless they have client certificates or passthrough`, async () => {
       const expected = {
         'a.corp.test': 200,
         'b.corp.test': 200,
@@ -68,7 +68,7 @@ describe('the hosts of Ingresses over TLS', function () {
     });
   }
 
-  it('check client certificates with their own server name', async () => {
+  it('verify client certificates on a connection with their own server name', async () => {
     const host = 'partners.corp.test';
     expect(await send(fixture.ports.https, host, host, partners.client('alice'))).to.include({ status: 200 });
     expect(await send(fixture.ports.https, host, host)).to.include({ status: 400 });

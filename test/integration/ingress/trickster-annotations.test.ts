@@ -38,7 +38,7 @@ cors-headers: "Access-Control-Allow-Origin: https://a.test"
   before(() => fixture.start());
   after(() => fixture.stop());
 
-  it('mean what the fields of a policy mean', async () => {
+  it('have the same effect as the fields of a cache policy', async () => {
     const first = await cached.sendRequest('/', { headers: { 'x-secret': 'no' } });
     expect(first.headers['access-control-allow-origin']).to.equal('https://a.test');
     expect((await cached.sendRequest()).headers['x-trickster-result']).to.match(/status=hit/);
@@ -49,7 +49,7 @@ cors-headers: "Access-Control-Allow-Origin: https://a.test"
     expect(cached.problems()).to.deep.equal([]);
   });
 
-  it('are refused alone when they are bad', async () => {
+  it('are ignored and reported one by one if they are invalid', async () => {
     expect((await bad.sendRequest()).headers['x-still']).to.equal('here');
     expect(bad.problems()).to.have.length(3);
   });
@@ -63,7 +63,7 @@ cors-headers: "Access-Control-Allow-Origin: https://a.test"
   });
 });
 
-describe('annotations of trickstercache.org beside what a cluster has', function () {
+describe('annotations of trickstercache.org beside policies and the configuration file', function () {
   this.timeout(60_000);
   const prefix = 'trickstercache.org/';
   const fixture = new IngressFixture();
@@ -83,11 +83,11 @@ spec:
   before(() => fixture.start({ isMigrated: false }));
   after(() => fixture.stop());
 
-  it('give way to a policy for the Ingress', async () => {
+  it('are overridden by a policy that targets the Ingress', async () => {
     expect((await affected.sendRequest()).headers['x-says']).to.equal('policy');
   });
 
-  it('are refused alone when the configuration file does not have what they name', async () => {
+  it('are ignored and reported one by one if they name an entry that the configuration file lacks', async () => {
     expect((await lost.sendRequest()).headers['x-still']).to.equal('here');
     expect(lost.problems()).to.match(/"nowhere" is not in the configuration file/);
   });

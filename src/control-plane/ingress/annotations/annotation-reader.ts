@@ -44,8 +44,9 @@ export function readFlag(text: string): boolean | undefined {
 }
 
 /**
- * Reads the annotations of one Ingress that share a prefix, by their names without it. An invalid value is reported
- * and treated as absent. An annotation that no reader reads is reported as unknown.
+ * Reads the annotations of one Ingress that share a prefix. Methods take the name without the prefix. An
+ * invalid value is reported and treated as absent. An annotation that no reader requests is reported as
+ * unknown.
  */
 export class AnnotationReader {
   readonly #prefix: string;
@@ -181,8 +182,8 @@ export class AnnotationReader {
   }
 
   /**
-   * Returns where a value was written. If both an annotation and a ConfigMap key have the name, `value` decides between
-   * them.
+   * Returns where a value was written. If both an annotation and a ConfigMap key have the name, the
+   * annotation is the origin unless `value` differs from it.
    */
   originOf(name: string, value?: string): AnnotationOrigin {
     const own = this.#values.get(name)?.trim();

@@ -9,7 +9,7 @@ import type { IngressFeatures } from './ingress-features.js';
 /** The annotations of one controller. */
 export interface Dialect {
   readonly prefix: string;
-  /** Each reads the annotations of one feature. */
+  /** Each reader translates the annotations of one feature. */
   readonly readers: readonly FeatureReader[];
 }
 

@@ -22,9 +22,15 @@ export interface HttpsRedirect {
 export interface CanaryFeatures {
   readonly weight: number;
   readonly total: number;
-  /** Without `match`, the values `always` and `never` decide. Any other value falls through to the cookie. */
+  /**
+   * Without `match`, the header value `always` selects the canary and `never` the main backend. Any other
+   * value falls through to the cookie.
+   */
   readonly header?: { readonly name: string; readonly match?: Pick<HttpHeaderMatch, 'type' | 'value'> };
-  /** The values `always` and `never` decide. Any other value falls through to the weight. */
+  /**
+   * The cookie value `always` selects the canary and `never` the main backend. Any other value falls through
+   * to the weight.
+   */
   readonly cookie?: string;
   /** Without a `backend-protocol` of its own, a canary may inherit the TLS settings of the main Ingress. */
   readonly hasOwnProtocol?: boolean;
@@ -51,7 +57,7 @@ export interface ClientCertificateFeatures {
 export interface SnippetPart {
   readonly context: 'http' | 'server' | 'location' | 'auth';
   readonly origin: AnnotationOrigin;
-  /** Set if every Ingress has it, because it comes from the ConfigMap. */
+  /** Set if the snippet comes from the ConfigMap, and so applies to every Ingress. */
   readonly isGlobal?: boolean;
   readonly directives: readonly Directive[];
 }
@@ -59,7 +65,7 @@ export interface SnippetPart {
 /** Another name for the hosts of an Ingress. */
 export interface HostAlias {
   readonly host: string;
-  /** A regular expression for the whole name. `host` is then a wildcard that covers it. */
+  /** A regular expression for the whole name. `host` is then a wildcard that covers all its matches. */
   readonly pattern?: string;
 }
 
@@ -83,7 +89,7 @@ interface UnmatchedPaths {
 export interface PathFeatures {
   /** The paths of every Ingress of the host are case-insensitive regular expressions, anchored at the start. */
   readonly areRegex: boolean;
-  /** The rewritten path. A path that equals it is not rewritten. */
+  /** The value of `rewrite-target`. A path that equals it is not rewritten. */
   readonly target?: string;
 }
 
@@ -108,7 +114,9 @@ export interface IngressFeatures {
   readonly cache?: Omit<TricksterCachePolicy['spec'], 'targetRefs'>;
   /** The filters of every rule. */
   readonly filters?: readonly HttpRouteFilter[];
-  /** The names of the TricksterTrafficPolicies without which no rule is served. */
+  /**
+   * The names of the TricksterTrafficPolicies that the Ingress requires. Its rules fail closed without them.
+   */
   readonly requiredPolicies?: readonly string[];
   readonly rule?: Pick<HttpRouteRule, 'timeouts' | 'retry' | 'sessionPersistence'>;
   /** Request bodies are read before a backend gets the request. No route or policy can express this. */
@@ -126,11 +134,14 @@ export interface IngressFeatures {
   readonly authPath?: string;
   /** The `namespace/name` of the Service in `auth-url`, if it is in another namespace and the Ingress may call it. */
   readonly grantedAuthService?: string;
-  /** The Services of other namespaces that `proxy_pass` in a snippet names and may call. */
+  /** The Services of other namespaces that a snippet's `proxy_pass` names, and that the Ingress may call. */
   readonly grantedServices?: readonly string[];
   readonly snippets?: readonly SnippetPart[];
   readonly errorService?: ErrorService;
-  /** Set if the Ingress gets the unmatched paths of the hosts on which it is the oldest. */
+  /**
+   * Set if the Ingress's annotations also apply to requests that match no path, on the hosts where it is the
+   * oldest Ingress.
+   */
   readonly unmatched?: UnmatchedPaths;
   /** TLS connections are passed through to the backend. */
   readonly passesTls?: boolean;
@@ -150,14 +161,14 @@ export interface IngressFeatures {
   readonly wwwStatus?: HttpsRedirect['statusCode'];
   /** The target of the redirect from `/`. */
   readonly appRoot?: string;
-  /** The access annotations of other controllers that the owner has not acknowledged. */
+  /** The access annotations of other controllers that `trickstercache.org/ignore-policies` does not list. */
   readonly foreignGuards?: readonly { readonly annotation: string; readonly service?: string }[];
   readonly problems?: readonly AnnotationProblem[];
 }
 
 /**
- * Merges the results of the readers. For a field of a policy, of its `backends` or of a rule, the later part wins.
- * Lists are concatenated.
+ * Merges the results of the readers. If two parts set the same field, the later part wins. Filters, rewrites,
+ * snippets, rate limits and problems are combined instead.
  */
 export function mergeFeatures(parts: readonly IngressFeatures[]): IngressFeatures {
   return parts.reduce(

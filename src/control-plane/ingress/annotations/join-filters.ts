@@ -1,6 +1,8 @@
 import type { HttpRouteFilter } from '../../apis/gateway/http-filter.js';
 
-/** A rule can have only one filter of each type except mirrors, so filters of the same type are merged. */
+/**
+ * Merges filters of the same type, because a rule may not repeat them. RequestMirror filters stay separate.
+ */
 export function joinFilters(filters: readonly HttpRouteFilter[]): readonly HttpRouteFilter[] {
   return [...Map.groupBy(filters, ({ type }) => type).values()].flatMap((alike) => {
     const [first, ...others] = alike;

@@ -52,7 +52,7 @@ export function readFeatures(
   return parts.length === 0 ? NONE : closedWhereUnguarded(withoutUncheckedTraffic(mergeFeatures(parts)));
 }
 
-/** The keys of the ingress-nginx ConfigMap that no annotation reader looks at. */
+/** The keys of the ingress-nginx ConfigMap that no annotation reader requests. */
 export function unreadSettings(context: ReadingContext): readonly string[] {
   const metadata = { namespace: context.namespace, name: 'probe' };
   const ingress: Ingress = { apiVersion: 'networking.k8s.io/v1', kind: 'Ingress', metadata, spec: {} };

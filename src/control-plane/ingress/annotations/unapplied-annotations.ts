@@ -21,8 +21,8 @@ import type { AnnotationProblem } from './annotation-reader.js';
 import type { IngressFeatures } from './ingress-features.js';
 
 /**
- * Lists the annotations of other controllers, except those that the owner has acknowledged, and deprecated ones of
- * ingress-nginx whose replacement is applied.
+ * Lists all annotations of an object, with two exceptions: those named in `ignore-policies`, and deprecated
+ * ones of ingress-nginx whose replacement is applied. Callers select those of other controllers.
  */
 export function unappliedAnnotations(
   object: KubernetesObject,
@@ -45,7 +45,7 @@ function isSuperseded(key: string, value: string, annotations: Readonly<Record<s
   return effectOfAnnotation(key, value) !== 'guard' || isNamedLikeNginxGuard(key, successor);
 }
 
-/** Whether an Event names an annotation that is not applied. */
+/** Whether this annotation of another controller gets an Event, which reports that it is not applied. */
 export function hasEvent(key: string, value: string, supportsNginx: boolean): boolean {
   const effect = effectOfAnnotation(key, value);
   if (!controllerOfAnnotation(key) || effect === 'irrelevant') return false;
@@ -77,7 +77,10 @@ export function readForeignAnnotations(
   return { problems, ...(foreignGuards.length > 0 && { foreignGuards }) };
 }
 
-/** ingress-nginx reads the old prefix if `--annotations-prefix` names it, which no object shows. */
+/**
+ * Whether ingress-nginx may have enforced an access annotation with the old prefix. That depends on its flag
+ * `--annotations-prefix`, which the gateway cannot see.
+ */
 export function mayBeReadByNginx(key: string, value = ''): boolean {
   return key.startsWith(OLD_NGINX_PREFIX) && isNamedLikeNginxGuard(key, value);
 }
@@ -111,7 +114,9 @@ function isInNginxClass({ ingressClass, supportsNginx }: ClassMember): boolean {
   return ingressClass ? ingressClass.spec.controller === NGINX_CONTROLLER : supportsNginx;
 }
 
-/** Without an IngressClass, only the name shows that ingress-nginx has served the class. */
+/**
+ * Whether ingress-nginx has served the class. Without an IngressClass, the class name must contain `nginx`.
+ */
 export function wasServedByNginx(member: ClassMember): boolean {
   const { ingressClass, className } = member;
   const hasClass = ingressClass !== undefined && !isAssumed(ingressClass);
@@ -145,8 +150,8 @@ export function withForeignRestrictions<
 }
 
 /**
- * Represents each such annotation as a foreign policy on the routes of its Ingress, so that they fail closed as they do
- * for the policies of other gateways.
+ * Represents each access annotation of another controller as a foreign policy on the routes of its Ingress.
+ * The routes then fail closed, as they do under the policies of other gateways.
  */
 export function annotationPolicies(
   ingresses: readonly ServedIngress[],

@@ -47,7 +47,7 @@ function explainRateLimits({ ingress, features }: ServedIngress): readonly Findi
   });
 }
 
-/** What is lost when an Ingress is converted to the Gateway API. */
+/** Lists the findings about the conversion of one Ingress to the Gateway API. */
 export function assessIngress(
   served: ServedIngress,
   services: ClusterSnapshot['Service'],
@@ -79,7 +79,10 @@ export function assessIngress(
   ];
 }
 
-/** A policy has the server snippets of a host as one text, to which the limits of one snippet apply. */
+/**
+ * Reports server snippets that are too large. A policy joins all server snippets of a host into one text,
+ * which must fit the limits of a single snippet.
+ */
 function assessServerSnippets({ features }: ServedIngress): readonly Finding[] {
   return (features.traffic?.nginx?.serverSnippets ?? []).flatMap(({ snippet }): readonly Finding[] => {
     const parsed = parseDirectives(snippet);

@@ -4,8 +4,8 @@ export interface Finding {
   readonly what: string;
   readonly message: string;
   /**
-   * `closed`: requests fail until it is fixed. `different`: they are served differently. `none`: a precondition to
-   * check.
+   * With `closed`, requests fail until it is fixed. With `different`, they are served differently. `none` is
+   * a note, or a precondition to check.
    */
   readonly effect: 'closed' | 'different' | 'none';
   /** Set if only the migrated objects are affected, not the Ingress as the gateway serves it. */

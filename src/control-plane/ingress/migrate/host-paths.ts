@@ -14,11 +14,14 @@ export interface HostPath {
   readonly host: string;
   readonly path: IngressHost['paths'][number];
   readonly match: HttpPathMatch;
-  /** These requests are redirected to the path. */
+  /** Set if `match` is the path without its trailing slash, which is redirected to `path`. */
   readonly isRedirect?: boolean;
 }
 
-/** The paths of ingress-nginx classes by class and host, oldest first. They depend on no Service, Secret or address. */
+/**
+ * The paths of ingress-nginx classes by class and host, oldest first. The result does not depend on Services,
+ * Secrets or addresses.
+ */
 export function hostPaths(
   cluster: ClusterSnapshot,
   settings: IngressSettings,

@@ -36,7 +36,7 @@ import { atParts, joinHosts, partListeners } from './within-bounds.js';
 /** An HTTPRoute allows fewer characters in an exact or prefix path than an Ingress does. */
 const REFUSED = /[^-\w/.~!$&'()*+,;=:@%]|%(?![\da-f]{2})|%2f|\/\//i;
 
-/** A route whose paths the API server accepts. The others become regular expressions for the same requests. */
+/** Replaces each path that the API server would refuse by an equivalent regular expression. */
 function withPlainPaths(route: HttpRoute): HttpRoute {
   const rules = route.spec.rules.map((rule) => ({
     ...rule,
@@ -83,7 +83,10 @@ export interface Migration {
   readonly served: readonly MigratedIngress[];
   /** The Ingresses of other controllers. */
   readonly others: readonly Ingress[];
-  /** Hosts that only the self-signed fallback certificate serves over HTTPS. No object can refer to it. */
+  /**
+   * Hosts that lose HTTPS: they have only the self-signed fallback certificate, which no listener can refer
+   * to.
+   */
   readonly hostsLosingHttps: readonly string[];
   /** Problems with the ConfigMaps of ingress-nginx. */
   readonly events: readonly PlannedEvent[];
@@ -95,7 +98,7 @@ export interface MigratedIngress {
   readonly supportsNginx: boolean;
   /** Whether its own annotations require authentication or restrict addresses. */
   readonly isProtected: boolean;
-  /** Its HTTPRoutes among the objects. */
+  /** The HTTPRoutes in `Migration.objects` that replace the Ingress. */
   readonly routes: readonly PlainObject[];
   readonly findings: readonly Finding[];
   /** The differences from ingress-nginx that the unconverted Ingress has, and that no Event reports. */

@@ -4,8 +4,8 @@ import type { IngressFeatures } from '../annotations/ingress-features.js';
 import type { Finding } from './finding.js';
 
 /**
- * What the API server accepts in a CORS filter. Annotations can have more: origins of mobile apps, such as
- * `capacitor://localhost`, and the methods of WebDAV.
+ * The origins and methods that the API server accepts in a CORS filter. Annotations can also have the origins
+ * of mobile apps, such as `capacitor://localhost`, and WebDAV methods.
  */
 const ORIGIN = /^(\*$|https?:\/\/)/;
 const METHODS: ReadonlySet<string> = new Set([...HTTP_METHODS, '*']);

@@ -220,7 +220,10 @@ function affectsHost({ closes, disablesCache }: SnippetProblem): boolean {
   return closes === '' || disablesCache === true;
 }
 
-/** A directive of another Ingress is reported here only if it closes the whole host or turns caching off. */
+/**
+ * A directive of another Ingress is reported only if it makes the whole host fail closed or turns caching
+ * off.
+ */
 function describeProblem(
   problem: SnippetProblem,
   part: SnippetPart | undefined,
@@ -246,8 +249,8 @@ function isAddressDirective({ name, block }: Directive): boolean {
 }
 
 /**
- * `allow` and `deny` as the IP ACL of a policy. nginx takes the first match and the ACL prefers `deny`, so the result is
- * undefined if a `deny` follows an `allow`, other than `deny all`.
+ * Converts `allow` and `deny` to the IP ACL of a policy. Returns undefined if a `deny` other than `deny all`
+ * follows an `allow`, because nginx uses the first match and the ACL prefers `deny`.
  */
 function toIpAcl(rules: readonly Directive[]): IpAcl | undefined {
   if (rules.length === 0) return undefined;

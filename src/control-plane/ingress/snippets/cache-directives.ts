@@ -1,6 +1,6 @@
 /**
- * Derives the cache policy that `proxy_cache` needs. The snippet program decides for each request on the key, on bypassing
- * and on lifetimes. The policy has only the settings that apply to stored responses.
+ * Derives the cache policy that `proxy_cache` needs. The policy has only the settings for stored responses.
+ * The compiled snippet decides the cache key, the bypass and the lifetime for each request.
  */
 import type { Block, BlockSettings } from '../../../shared/ir/snippet.js';
 import type { SnippetProblem } from '../../snippets/block-compiler.js';
@@ -17,8 +17,8 @@ type Cache = NonNullable<IngressFeatures['cache']>;
 const STALE_FOR = '10m';
 
 /**
- * Finds the cache directives that decide whether a policy is needed, and the last directive that can conflict with
- * another.
+ * Summarizes the cache directives: whether there are any, whether one has an effect, and the last one that
+ * can conflict between blocks.
  */
 function cacheUseOf(directives: readonly Directive[]) {
   const all = allDirectives(directives).filter(isCacheDirective);
@@ -40,7 +40,10 @@ const sourceWithoutCache = perObject(
   ({ directives }: ServerSource) => new ServerSource(withoutCache(directives)),
 );
 
-/** Drops cache directives that have no effect, such as defaults from the ConfigMap, so that they cost no snippet program. */
+/**
+ * Drops cache directives that have no effect, such as defaults from the ConfigMap, so that no snippet runs
+ * just for them.
+ */
 export function withoutIdleCacheDirectives(snippets: Snippets): Snippets {
   const uses = cacheUsesOf(snippets);
   if (!uses.some(({ hasAny }) => hasAny) || uses.some(({ hasEffect }) => hasEffect)) return snippets;

@@ -17,20 +17,24 @@ import { applySnippets, directivesOf } from './apply-snippets.js';
 import { isOverriddenByLocations, isPolicyDirective } from './policy-directives.js';
 import { compareLocations } from '../../../shared/formats/http/location-pattern.js';
 
-/** What the Ingresses of one host have in common. */
+/** The server snippet that the Ingresses of one host share. */
 interface SharedHost {
   /** The server snippets of the Ingresses in the namespace that owns the host, oldest first. */
   readonly source: ServerSource;
-  /** The paths that compete with the snippet's locations: those of the owner's namespace, if there are locations. */
+  /**
+   * Set if the snippet has locations. The Ingress paths of this namespace then compete with those locations.
+   */
   readonly competing: { readonly namespace: string; readonly isRegex: boolean } | undefined;
   /** Set if no path serves `/`. This Ingress gets a rule for it, so that the server snippet sees every request. */
   readonly rootOwner: ServedIngress | undefined;
 }
 
-/** Compiles server snippets, and returns the same object for the same text. */
+/** Returns the `ServerSource` for the directives. Equal texts get the same object. */
 type SourceOf = (directives: readonly Directive[]) => ServerSource;
 
-/** Applies snippets. A `server-snippet` covers its whole host, or a path of another Ingress would be a way around it. */
+/**
+ * Applies snippets. A `server-snippet` covers its whole host, so that no path of another Ingress bypasses it.
+ */
 export class HostSnippets<T extends ServedIngress> {
   readonly #support: SnippetSupport;
   readonly #applied = new WeakMap<T, { readonly signature: string; readonly member: T }>();
@@ -153,8 +157,9 @@ const NOT_FOUND: Directive = {
 };
 
 /**
- * The paths that a snippet program compares with its locations. It runs after routing has chosen its Ingress, so only
- * that Ingress's paths can be the best match. Listing all paths of the host would make its cost quadratic.
+ * The Ingress paths that compete with the locations of a server snippet. The snippet runs after routing has
+ * chosen an Ingress, so only that Ingress's paths can be the best match. Listing all paths of the host for
+ * each Ingress would take quadratic space.
  */
 function routedPathsOf(member: ServedIngress, host: IngressHost, shared?: SharedHost): readonly string[] {
   const competing = shared?.competing;

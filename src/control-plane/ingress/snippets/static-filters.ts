@@ -11,8 +11,9 @@ interface Change {
 }
 
 /**
- * A block that only sets and removes fixed headers, as standard filters. They cost less for each request than a snippet
- * program, and `migrate` can print them as plain Gateway API. Returns undefined for any other block.
+ * Converts a block that only sets and removes fixed headers to standard filters, and returns undefined for
+ * any other block. Filters cost less per request than a snippet, and `migrate` can print them as plain
+ * Gateway API.
  */
 export function toStaticFilters({
   statements,

@@ -49,18 +49,18 @@ function costOf(count: number, extra = '') {
 }
 
 describe('a host whose Ingresses have different server snippets', () => {
-  it('needs patterns and bytes in linear proportion to the number of Ingresses', () => {
+  it('needs a number of patterns and bytes that grows linearly with the number of Ingresses', () => {
     const [small, large] = [costOf(30), costOf(60)];
     for (const cost of ['patterns', 'bytes', 'updateBytes'] as const)
       expect(large[cost] / small[cost], cost).to.be.within(1.5, 2.1);
   });
 
-  it('gets a number of Events that grows linearly if each snippet closes the host', () => {
+  it('gets a number of Events that grows linearly if each snippet makes the host fail closed', () => {
     const events = (count: number): number => costOf(count, 'include a;').events;
     expect(events(40) / events(20)).to.be.within(1.5, 2.1);
   });
 
-  it('applies the limits on blocks and patterns to each snippet once', () => {
+  it('applies the limits on blocks and patterns to each snippet separately, and compiles one server snippet', () => {
     const { events, configuration } = costOf(520).first;
     expect(events.filter(({ reason }) => reason !== 'NoEndpoints')).to.deep.equal([]);
     expect([...configuration.accessControls].filter(({ type }) => type === 'server-snippet')).to.have.length(

@@ -35,7 +35,7 @@ for (const [name, value] of Object.entries({
       ]).to.eql([false, false, false]);
     });
 
-    it('does not undo a policy that turns it off for HTTP/2', () => {
+    it('does not override a policy that turns keep-alive off for HTTP/2', () => {
       expect(isSingleUse(closing, 'kubernetes.io/h2c', { keepAlive: false })).to.equal(true);
     });
   });

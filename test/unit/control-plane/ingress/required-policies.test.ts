@@ -37,7 +37,7 @@ const refusalsOf = (translated: TranslatedManifests): readonly (number | undefin
 describe('the annotation required-policies', () => {
   const web = ingress('web', { ...REQUIRED, [`${NGINX}app-root`]: '/app' });
 
-  it('closes every rule while one of the policies is missing', () => {
+  it('makes every rule fail closed while one of the policies is missing', () => {
     const translated = translate(...web, policy('office'));
     expect(refusalsOf(translated)).to.deep.equal([500]);
     expect(translated.statusOf('Ingress shop/web')).to.match(
@@ -45,7 +45,7 @@ describe('the annotation required-policies', () => {
     );
   });
 
-  it('lets the Ingress serve once all of them apply', () => {
+  it('lets the Ingress be served once all listed policies apply', () => {
     expect(refusalsOf(translate(...web, policy('office'), policy('login')))).to.deep.equal([undefined]);
   });
 
@@ -63,7 +63,7 @@ describe('the annotation required-policies', () => {
     }
   });
 
-  it('keeps requests from a canary', () => {
+  it('on a canary Ingress stops all requests to that canary', () => {
     const canary = {
       [`${NGINX}canary`]: 'true',
       [`${NGINX}canary-weight`]: '50',
@@ -75,7 +75,7 @@ describe('the annotation required-policies', () => {
     expect(backendsOf({ ...canary, ...REQUIRED })).to.not.include('shop/preview');
   });
 
-  it('keeps TLS connections from being passed through', () => {
+  it('disables ssl-passthrough', () => {
     const passthrough = { [`${NGINX}ssl-passthrough`]: 'true' };
     const listenersOf = (annotations: Readonly<Record<string, string>>): string => {
       const translated = translate(...ingress('web', annotations), policy('office'), policy('login'));

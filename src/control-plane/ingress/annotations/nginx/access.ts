@@ -11,7 +11,8 @@ import { readSecretName } from './references.js';
 type Spec = TricksterTrafficPolicy['spec'];
 
 /**
- * Address lists, authentication, and `satisfy`, which says whether one of them is enough.
+ * Reads the address lists, the authentication and `satisfy`. With `satisfy: any`, a client needs either an
+ * allowed address or credentials.
  *
  * @example
  * // in:  auth-type: basic, auth-secret: users
@@ -44,8 +45,8 @@ export function readAccess(
 }
 
 /**
- * Reports an empty allow list. ingress-nginx then denies every request, and so does `nginx_strict`. By default the
- * Ingress is served, because charts also render the empty value for public ones.
+ * Reports an empty allow list. ingress-nginx then denies every request, and so does `nginx_strict`. By
+ * default the Ingress is served, because Helm charts also render an empty value for public Ingresses.
  */
 function reportEmptyAllowList(annotations: AnnotationReader, { settings }: ReadingContext): void {
   const isGuard = settings.nginxStrict === true;
@@ -59,8 +60,8 @@ function reportEmptyAllowList(annotations: AnnotationReader, { settings }: Readi
 }
 
 /**
- * With `satisfy: any`, only an address in an allow list can replace credentials. An address that is merely not denied
- * cannot.
+ * Whether the IP ACL applies beside authentication. With `satisfy: any`, only an allow list can replace the
+ * login, so an ACL that only denies is dropped.
  */
 function isRequestedWith(satisfy: 'all' | 'any', { allow }: NonNullable<Spec['ipACL']>): boolean {
   return satisfy === 'all' || allow !== undefined;

@@ -17,7 +17,7 @@ const SAME_SITES = ['None', 'Lax', 'Strict'] as const;
  */
 export function readAffinity(annotations: AnnotationReader): IngressFeatures {
   const isOn = annotations.oneOf('affinity', ['cookie']) !== undefined;
-  // A client stays on its endpoint until that endpoint is gone.
+  // These two have no effect: a client always stays on its endpoint until that endpoint is gone.
   annotations.ignore('affinity-mode', 'session-cookie-change-on-failure');
   const name =
     annotations.matching('session-cookie-name', { form: TOKEN, what: 'cookie name' }) ?? 'INGRESSCOOKIE';
@@ -60,7 +60,8 @@ function readAttributes(annotations: AnnotationReader): SessionCookie {
 type Balancing = NonNullable<NonNullable<TricksterTrafficPolicy['spec']['backends']>['balancing']>;
 
 /**
- * `upstream-hash-by`, else `load-balance`; and `service-upstream`.
+ * Reads `upstream-hash-by`, `load-balance` and `service-upstream`. `upstream-hash-by` overrides
+ * `load-balance`.
  *
  * @example
  * // in:  upstream-hash-by: $request_uri
@@ -93,8 +94,8 @@ function readHash(annotations: AnnotationReader): Balancing | undefined {
 }
 
 /**
- * Picks the most specific variable. Requests that agree on all variables also agree on this one, so they still reach
- * the same endpoint.
+ * Picks one variable as the hash key: the first supported one, preferring any other to the host. Requests
+ * that agree on all variables also agree on this one, so they still reach the same endpoint.
  */
 function toRequestKey(text: string): string | undefined {
   const keys = variablesIn(text).flatMap((variable) =>

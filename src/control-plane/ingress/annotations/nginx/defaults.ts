@@ -7,7 +7,7 @@ import type { IngressFeatures, SnippetPart } from '../ingress-features.js';
 import { parseNginxSize } from './body-size.js';
 import { readSnippet } from './snippets.js';
 
-/** Buffers, logs and traces of nginx, which make no difference to clients. */
+/** Annotations that are accepted without a warning. Most tune the buffers, logs and traces of nginx. */
 const NAMES = [
   'client-body-buffer-size',
   // Read together with the ConfigMap, in `defaultsFor`.
@@ -53,7 +53,9 @@ export function readIgnored(annotations: AnnotationReader): IngressFeatures {
 
 const YEAR = 31_536_000;
 
-/** What ingress-nginx does for every location, and the gateway only with `nginx_strict`. */
+/**
+ * Directives that ingress-nginx applies to every location. The gateway applies them only with `nginx_strict`.
+ */
 const STRICT_SNIPPET = `
 if ($request_method = TRACE) { return 405; }
 more_clear_headers Server;

@@ -1,7 +1,7 @@
 import type { Ingress } from '../../../apis/ingress/index.js';
 import type { AnnotationReader } from '../annotation-reader.js';
 
-/** A certificate authority fetches this path without TLS and without credentials. */
+/** The default of both settings. A certificate authority fetches this path without TLS or credentials. */
 const CHALLENGES = '/.well-known/acme-challenge';
 
 /** The paths of an Ingress that start with one of the prefixes in a ConfigMap setting. */

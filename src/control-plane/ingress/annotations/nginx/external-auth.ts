@@ -54,7 +54,10 @@ function splitTarget(text: string): { readonly path: string; readonly target?: s
   return text.includes('$') ? { path, target: text.startsWith('?') ? `/${text}` : text } : { path };
 }
 
-/** `global-auth-url` is the operator's own choice, so it needs no ReferenceGrant. */
+/**
+ * Returns the Service in `auth-url` if it is in another namespace and the Ingress may call it.
+ * `global-auth-url` is the operator's own choice, so it needs no ReferenceGrant.
+ */
 function grantOf(
   { hostname }: URL,
   annotations: AnnotationReader,
@@ -89,7 +92,7 @@ export interface ExternalAuth {
 const GUARD = { isGuard: true } as const;
 const HEADER = /^[A-Za-z0-9_-]+$/;
 
-/** What ingress-nginx sends to the service, besides the headers that the gateway sends to every authentication service. */
+/** The headers that ingress-nginx sends to an authentication service, in addition to the gateway's own. */
 const NGINX_HEADERS = {
   'X-Original-URI': '$request_uri',
   'X-Request-ID': '$req_id',
@@ -136,7 +139,10 @@ export function readExternalAuth(
   };
 }
 
-/** The request to the service, as directives. Of several sources for one header the most specific wins. */
+/**
+ * Builds the directives for the request to the authentication service. For each header, `auth-snippet` takes
+ * precedence, and then the first of `sources` that sets it.
+ */
 function readRequest(
   annotations: AnnotationReader,
   url: AuthUrl | undefined,
@@ -181,7 +187,10 @@ const PLACEHOLDERS: readonly (readonly [RegExp, string])[] = [
 ];
 const SIGN_IN_VARIABLE = /\{\$\w+\}/g;
 
-/** A directive that reads the other variables of the sign-in URL, so that the compiler reports an unknown one. */
+/**
+ * Builds a directive that reads the nginx variables left in the sign-in URL, so that the snippet compiler
+ * reports unknown ones.
+ */
 function signInVariables(annotations: AnnotationReader, signIn: Service['signIn']): readonly SnippetPart[] {
   const variables = signIn?.url.match(SIGN_IN_VARIABLE)?.map((placeholder) => placeholder.slice(1, -1));
   if (!variables) return [];
@@ -201,7 +210,7 @@ function readSignIn(
   const text = annotations.text('auth-signin');
   if (text === undefined) return undefined;
   const url = PLACEHOLDERS.reduce((known, [variable, name]) => known.replace(variable, name), text)
-    // A path alone is on the host of the request.
+    // Reduce a URL on the request's own host to its path.
     .replace(/^(https|\{scheme\}):\/\/\{host\}(?=\/)/, '')
     .replace(/^\{scheme\}:/, 'https:');
   if (/^(https?:\/\/|\/)[^\s$]*$/.test(url.replace(SIGN_IN_VARIABLE, '')))

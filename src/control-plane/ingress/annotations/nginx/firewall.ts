@@ -12,7 +12,7 @@ import type { IngressFeatures } from '../ingress-features.js';
 type WafSpec = NonNullable<TricksterTrafficPolicy['spec']['waf']>;
 
 const SNIPPET = 'modsecurity-snippet';
-/** The files that the image of ingress-nginx has. */
+/** ModSecurity's recommended configuration, at its path in the ingress-nginx image. */
 const RECOMMENDED_FILE = '/etc/nginx/modsecurity/modsecurity.conf';
 /**
  * Matches only the files of the Core Rule Set. Users mount their own rules in the same directory, and those must not be
@@ -66,7 +66,8 @@ function readSources(annotations: AnnotationReader): { snippets: readonly string
     settings: {
       engine: 'detectiononly',
       hasCoreRuleSet: annotations.flag('enable-owasp-core-rules') === true || hasGlobalRuleSet,
-      // Where ModSecurity is turned on, a snippet replaces this file.
+      // ingress-nginx loads the recommended file only if there is no snippet at the level that enables
+      // ModSecurity: the ConfigMap, or else the Ingress.
       hasRecommendedFile: (isGlobal ? shared : own) === undefined,
       readsBodies: true,
       isPartial: false,
@@ -173,7 +174,10 @@ function toSpec(settings: Settings, written: string): WafSpec {
   };
 }
 
-/** ModSecurity itself has no limits. The defaults of a policy are those of ingress-nginx's modsecurity.conf. */
+/**
+ * Lifts the default body limits in blocking mode if the recommended file is not loaded. A policy's defaults
+ * are the limits of that file, and ModSecurity has none without it.
+ */
 function withLimits(settings: Settings): Settings {
   if (settings.hasRecommendedFile || settings.engine !== 'on') return settings;
   const { bodyLimit = Infinity, noFilesLimit = bodyLimit } = settings;
@@ -193,7 +197,10 @@ function bodySpec({ readsBodies, isPartial, bodyLimit, noFilesLimit, engine }: S
   };
 }
 
-/** Whether a snippet that cannot be applied might have blocked requests. A file of the user's may turn blocking on. */
+/**
+ * Whether a snippet that cannot be applied might have blocked requests. An `Include` of an unknown file
+ * counts, because that file may turn blocking on.
+ */
 function mayBlock(snippet: string): boolean {
   return snippet.split('\n').some((line) => {
     const [directive = '', value = ''] = line

@@ -21,7 +21,8 @@ export function readHandshakes(annotations: AnnotationReader): IngressFeatures {
   const tlsOptions = {
     ...readTlsOptions(annotations, 'ssl'),
     ...(annotations.flag('ssl-prefer-server-ciphers') === false && { [PREFER_SERVER_CIPHERS]: 'false' }),
-    // A resumed session has the client's certificate, but not its intermediates.
+    // Turn session resumption off, because a resumed session lacks the intermediates of the client's
+    // certificate.
     ...(annotations.text('auth-tls-secret') !== undefined && { [SESSION_RESUMPTION]: 'false' }),
   };
   return Object.keys(tlsOptions).length > 0 ? { tlsOptions } : {};

@@ -71,8 +71,8 @@ export function readCors(annotations: AnnotationReader): IngressFeatures {
 }
 
 /**
- * Without a valid entry, no origin is allowed. As in ingress-nginx, a value with characters that no origin has, such as a
- * trailing slash, counts as absent instead.
+ * Reads `cors-allow-origin`. Without a valid entry, no origin is allowed. The exception is a value with
+ * characters that no origin has, such as a trailing slash: as in ingress-nginx, it allows every origin.
  */
 function readOrigins(annotations: AnnotationReader): readonly string[] {
   const name = 'cors-allow-origin';
@@ -134,7 +134,10 @@ function readUpstreamHost(annotations: AnnotationReader): IngressFeatures {
   return { filters: [{ type: 'RequestHeaderModifier', requestHeaderModifier: { set } }] };
 }
 
-/** These are often security headers such as `Content-Security-Policy`, so the Ingress fails closed without them. */
+/**
+ * Reads `custom-headers`. They are often security headers such as `Content-Security-Policy`, so the Ingress
+ * fails closed if they cannot be applied.
+ */
 function customHeaders(annotations: AnnotationReader, context: ReadingContext) {
   const data = readConfigMapData(annotations, 'custom-headers', context);
   const headers = Object.entries(data ?? {}).map(([header, value]) => ({

@@ -44,7 +44,10 @@ export function hasUngroupedAlternative(pattern: string): boolean {
   return false;
 }
 
-/** The labels with which every match of a pattern ends. People often leave the dots unescaped. */
+/**
+ * Returns the literal domain at the end of a pattern. An unescaped dot counts as a literal one, because users
+ * often omit the backslash.
+ */
 function literalDomainOf(pattern: string): string {
   if (hasUngroupedAlternative(pattern)) return '';
   const labels = pattern.toLowerCase().split(/\\?\./).slice(1);
@@ -52,7 +55,8 @@ function literalDomainOf(pattern: string): string {
 }
 
 /**
- * `default-backend`, which stands in for Services without endpoints, and `custom-http-errors`.
+ * Reads `default-backend`, which serves the requests for Services without endpoints, and
+ * `custom-http-errors`.
  *
  * @example
  * // in:  default-backend: pages

@@ -2,7 +2,7 @@ import type { RequestRedirect } from '../../../apis/gateway/http-filter.js';
 
 /** A redirect target. Omitted parts come from the request. */
 export interface Location extends Pick<RequestRedirect, 'scheme' | 'hostname' | 'port'> {
-  /** Includes the query and the fragment. Absent keeps those of the request. */
+  /** Includes the query and the fragment. If absent, the redirect keeps the request's path and query. */
   readonly path?: string;
 }
 

@@ -2,7 +2,7 @@ import type { Ingress } from '../../../apis/ingress/index.js';
 import type { AnnotationReader } from '../annotation-reader.js';
 import type { IngressFeatures } from '../ingress-features.js';
 
-/** A target that gets the original path and query. */
+/** The supported form of `mirror-target`: a URL that ends with `$request_uri`. */
 const TARGET =
   /^(?<location>(?<scheme>https?):\/\/(?<host>[a-zA-Z0-9.-]+)(?::(?<port>[0-9]{1,5}))?)(?<path>\/[^$\s]*)?\$request_uri$/;
 /** The cluster DNS name of a Service. */

@@ -5,7 +5,7 @@ import type { IngressFeatures } from '../ingress-features.js';
 const DEFAULT_TRIES = 3;
 const MAX_ATTEMPTS = 10;
 
-/** What ingress-nginx does without `proxy-next-upstream…` and `proxy-send-timeout`. */
+/** The defaults of ingress-nginx for `proxy-next-upstream…` and `proxy-send-timeout`. */
 export const NGINX_BACKEND_DEFAULTS = { retry: { attempts: DEFAULT_TRIES - 1 }, sendTimeout: '60s' } as const;
 
 const WORDS = new Set(['error', 'timeout', 'invalid_header', 'non_idempotent', 'off']);

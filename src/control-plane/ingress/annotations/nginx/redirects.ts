@@ -37,8 +37,8 @@ function readAppRoot(annotations: AnnotationReader): IngressFeatures {
   }
   if (!/\$[{\w]/.test(appRoot)) return { appRoot };
   const directives = [toDirective('rewrite', '^/$', `$scheme://$http_host${appRoot}?`, 'redirect')];
-  // The rule for `appRoot` is needed even with a snippet: it routes `/` to the snippet, and redirects to the literal
-  // text if a variable is unknown.
+  // Return `appRoot` beside the snippet, because its rule routes `/` to the snippet. If a variable is
+  // unknown, that rule redirects to the literal text.
   return {
     appRoot,
     snippets: [{ context: 'location', origin: annotations.originOf('app-root'), directives }],

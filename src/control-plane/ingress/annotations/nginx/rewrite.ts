@@ -130,8 +130,8 @@ export function readRewrite(
 const GROUP_AFTER_HOST = /^https?:\/\/[^/?$]*\w\$\d/;
 
 /**
- * Whether a rewriter can express the target: its only variables are capture groups, none of which can be part of a
- * host, and a URL has no fragment, whose `#` a rewriter would escape.
+ * Whether a policy's `requestRewriter` can express the target. Its only variables must be capture groups, and
+ * no group may be part of the host. A URL must have no fragment, because a rewriter would escape the `#`.
  */
 function isPlainTarget(target: string, prefix = ''): boolean {
   return (
@@ -141,10 +141,6 @@ function isPlainTarget(target: string, prefix = ''): boolean {
   );
 }
 
-/**
- * Whether the configuration snippet has a directive. In nginx, the annotation's `rewrite` follows the snippet, so a
- * `break` in the snippet skips it, and an added `if` would undo the settings of the snippet's own `if`.
- */
 /** Whether `rewrite-target` or a snippet may change the path. */
 export function mayRewrite(annotations: AnnotationReader): boolean {
   return (
@@ -154,13 +150,20 @@ export function mayRewrite(annotations: AnnotationReader): boolean {
   );
 }
 
+/**
+ * Whether a location snippet has a directive. In nginx, the annotation's `rewrite` follows the snippet, so a
+ * `break` in the snippet skips it. An added `if` would undo the settings of the snippet's own `if`.
+ */
 function snippetHas(annotations: AnnotationReader, directive: RegExp): boolean {
   return directive.test(
     [annotations.setting('location-snippet'), annotations.own('configuration-snippet')].join('\n'),
   );
 }
 
-/** All hosts of an Ingress share these directives, so each skips the hosts that do not have its path. */
+/**
+ * Builds a `rewrite` for each path. All hosts of an Ingress share these directives, so a `rewrite` is skipped
+ * on a host that lacks its path and has an overlapping one.
+ */
 function rewriteDirectives(
   ingress: Ingress,
   target: string,
@@ -195,7 +198,10 @@ function rewriteDirectives(
   });
 }
 
-/** Ends the host of `https://new.test$1` with a slash, unless the group has one. A client could otherwise extend the host. */
+/**
+ * Inserts a slash between the host and the group in `https://new.test$1`, unless the group begins with one.
+ * Otherwise a client could append text to the hostname.
+ */
 function withFixedHost(path: string, target: string): readonly [pattern: string, target: string] {
   const number = Number(GROUP_AFTER_HOST.exec(target)?.[0].at(-1));
   const start = [...path.matchAll(/\\.|\[[^[\]]*\]|\((?!\?[^<P])/g)].filter(([text]) => text === '(')[
@@ -226,7 +232,10 @@ function withSlash(target: string): string {
   return /^(https?:|[/$])/.test(target) ? target : `/${target}`;
 }
 
-/** Unlike a snippet, a rewriter keeps escapes and runs after filters. A target with a host is a redirect. */
+/**
+ * Expresses the target as a `requestRewriter`, and adds a redirect if the target has a host. Unlike a
+ * snippet, a rewriter keeps percent-encoding and runs after filters.
+ */
 function asRewriter(given: string, prefix: string | undefined): IngressFeatures {
   const target = given.replace(/\?$/, '');
   const location = /^https?:/.test(target) ? readLocation(target) : undefined;

@@ -1,4 +1,6 @@
-/** `limit_req` and `limit_conn` at the top of a snippet, as rate limits of the policy. */
+/**
+ * Converts the top-level `limit_req` and `limit_conn` directives of snippets to rate limits of the policy.
+ */
 import { REFILL_MS, type WithRefillInterval } from '../../../apis/ingress/refill-interval.js';
 import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
 import type { Directive } from '../../../snippets/parse-directives.js';
@@ -25,9 +27,9 @@ export interface SnippetLimits {
 }
 
 /**
- * Converts the limits of snippets, with the zones that `http` defines. The limits of a `server-snippet` annotation stay
- * in the snippet, because it covers other Ingresses too. A limit of the ConfigMap that cannot be applied is reported
- * and skipped, because it would close every host.
+ * Converts the limits of snippets, using the zones in `http-snippet`. The limits of a `server-snippet`
+ * annotation stay in the snippet, because it covers other Ingresses too. An unsupported limit in the
+ * ConfigMap is reported and skipped, because otherwise every host would fail closed.
  */
 export function readSnippetLimits(
   parts: readonly SnippetPart[],

@@ -17,7 +17,10 @@ const DEFINITIONS = /^(geoip2?|upstream|types|(lua|init)_\w+)$/;
 const REPLACED = /^rewrite_by_lua(_block|_file)?$/;
 const VARIABLE_DEFINITIONS = /^(map|geo|split_clients)$/;
 
-/** The snippet annotations, after the snippets of the ConfigMap. They are compiled once all Ingresses of a host are known. */
+/**
+ * Parses the snippets of the ConfigMap, and then the snippet annotations. They are compiled later, once all
+ * Ingresses of a host are known.
+ */
 export function readSnippets(
   annotations: AnnotationReader,
   _ingress: Ingress,
@@ -52,7 +55,10 @@ export function readSnippets(
 
 const SERVICE_HOST = /^(?:https?:\/\/)?([a-z\d-]{1,63})\.([a-z\d-]{1,63})(?:\.svc\b|[:/$]|$)/;
 
-/** The Services of other namespaces that `proxy_pass` may use. A snippet of the ConfigMap is the operator's own choice. */
+/**
+ * The Services of other namespaces that `proxy_pass` may use. A snippet of the ConfigMap is the operator's
+ * own choice, so it needs no ReferenceGrant.
+ */
 function grantedServicesOf(
   { directives, isGlobal }: SnippetPart,
   context: ReadingContext,
@@ -71,7 +77,9 @@ function grantedServicesOf(
   });
 }
 
-/** A snippet with a syntax error fails closed if it seems to protect anything. */
+/**
+ * Parses one snippet. After a syntax error, the Ingress fails closed if the snippet seems to restrict access.
+ */
 export function readSnippet(
   annotations: AnnotationReader,
   name: string,

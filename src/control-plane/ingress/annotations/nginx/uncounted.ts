@@ -6,10 +6,10 @@ import type { IngressFeatures } from '../ingress-features.js';
 
 const isSet = (value: string): boolean => value !== '';
 const isOn = (value: string): boolean => readFlag(value) === true;
-/** cert-manager allows every address on the Ingresses of its challenges. */
+/** An allow list with `0.0.0.0/0` restricts nothing. cert-manager sets one on its ACME solver Ingresses. */
 const isRestricted = (value: string): boolean => !value.includes('0.0.0.0/0');
 
-/** Annotations that restrict access, and the values with which they do. */
+/** Annotations that can restrict access, each with a test of whether its value does. */
 const GUARDS: ReadonlyMap<string, (value: string) => boolean> = new Map([
   ['allowlist-source-range', isRestricted],
   ['auth-secret', isSet],
@@ -60,7 +60,10 @@ export function uncountedAnnotations(
   };
 }
 
-/** The gateway has already replaced a client's `X-Forwarded-…` headers. */
+/**
+ * The request headers that the ignored snippet would overwrite, and that a client could therefore forge.
+ * `X-Forwarded-Proto` and `-Host` are omitted, because the gateway sets them itself.
+ */
 function headersOf(snippet: string): readonly string[] {
   const parsed = parseDirectives(snippet);
   const names = 'directives' in parsed ? parsed.directives.flatMap(overwrittenHeaders) : [];

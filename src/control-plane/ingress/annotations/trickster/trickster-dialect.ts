@@ -19,7 +19,7 @@ export const TRICKSTER_DIALECT: Dialect = {
   ],
 };
 
-/** An empty list is usually a template variable that was not set. */
+/** An empty list fails closed, because it usually comes from a template variable that was not set. */
 function readRequiredPolicies(annotations: AnnotationReader): IngressFeatures {
   if (!annotations.has('required-policies')) return {};
   const requiredPolicies = annotations.list('required-policies') ?? [];
@@ -30,7 +30,10 @@ function readRequiredPolicies(annotations: AnnotationReader): IngressFeatures {
   return { requiredPolicies };
 }
 
-/** `use-regex` for paths of type `ImplementationSpecific`, and `rewrite-target` for what a path has matched. */
+/**
+ * Reads `use-regex`, which applies to paths of type `ImplementationSpecific`, and `rewrite-target`, which
+ * replaces the matched part of a path.
+ */
 function readPaths(annotations: AnnotationReader): IngressFeatures {
   const hasRegex = annotations.flag('use-regex') ?? false;
   const text = annotations.text('rewrite-target');

@@ -21,7 +21,7 @@ export class CertificateDifferences {
   readonly #hosts: IngressesByHost;
   readonly #isStrict: boolean;
   readonly #namesOf: NamesOf;
-  /** Certificates are compared by `namespace/name`. */
+  /** The `namespace/name` of the default certificate, or a placeholder if there is none. */
   readonly #default: string;
 
   constructor(
@@ -91,7 +91,7 @@ export class CertificateDifferences {
     return [differs(member, what, message)];
   }
 
-  /** An alias has the certificate of its main host only if that is valid for it. */
+  /** An alias gets the certificate of its main host only if that certificate is valid for the alias. */
   #sourceOf(host: string, main: Source | undefined): Source | undefined {
     return main && (this.#hosts.has(host) || this.#mayCover(main.secret, host))
       ? main
@@ -139,7 +139,10 @@ export class CertificateDifferences {
     return secrets.find((one) => this.#mayCover(one, host)) ?? secrets[0] ?? this.#default;
   }
 
-  /** A Secret that the input does not have counts as valid for the `listed` hosts, or else for all. */
+  /**
+   * Whether a certificate may be valid for a host. A Secret that is missing from the input counts as valid
+   * for the `listed` hosts, or for every host if none is listed.
+   */
   #mayCover(secret: string, host: string, listed: readonly string[] = []): boolean {
     const known = this.#namesOf(secret);
     const names = known.length > 0 ? known : listed;

@@ -113,7 +113,10 @@ function pathsOn(host: string, { hosts }: ClaimedIngress): ClaimedIngress['hosts
   return hosts.find((one) => one.host === host)?.paths ?? [];
 }
 
-/** On a host with regular expressions, the location `/` is one too, and hides some other locations. */
+/**
+ * On a host with regular expressions, ingress-nginx makes the location `/` a regular expression too, which
+ * hides some other locations.
+ */
 function ofRegexHost(host: string, members: readonly ClaimedIngress[]): readonly Difference[] {
   if (!members.some((one) => pathsOn(host, one).some(({ path }) => wantsRegex(path, one.features.paths))))
     return [];

@@ -1,4 +1,7 @@
-/** What `migrate --report` says in addition to Events. A running gateway has no reason to warn about any of it. */
+/**
+ * Finds the differences from ingress-nginx that `migrate --report` lists. They are not mistakes, so a running
+ * gateway emits no Events for them.
+ */
 import type { ClusterSnapshot } from '../../../apis/cluster-snapshot.js';
 import { readFlag } from '../../annotations/annotation-reader.js';
 import { PASSTHROUGH_FIX } from '../../annotations/nginx/passthrough.js';
