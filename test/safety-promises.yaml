@@ -9,7 +9,7 @@ concepts/authentication.md:
     - denies when the service is gone
 concepts/streams.md:
   its listeners fail closed:
-    - closes the listeners of a list that cannot be loaded
+    - refuses new connections if a list cannot be loaded
 concepts/caching.md:
   leaves the cache as it is:
     - is neither stored from nor revalidated for a request with
@@ -57,8 +57,8 @@ concepts/request-handling.md:
     - run each step once, in the order of the table
 reference/step-order.md:
   must allow both requests:
-    - ExternalAuth checks a rewrite that waits for a TricksterFilter
-    - ExternalAuth checks such a rewrite of a header that it both receives and returns
+    - ExternalAuth checks a rewrite that runs after a TricksterFilter
+    - ExternalAuth checks a header that it both receives and returns
     - ExternalAuth checks the edits of a filter that is attached twice
   always run before the snippets, header ACLs, authentication services and filters of a less trusted owner:
     - can neither skip it nor read the key that it removes

@@ -53,7 +53,7 @@ describe('API keys', () => {
   }
   const key = (value: string) => ({ 'x-api-key': value });
 
-  it('names the caller to the backend instead of the key', async () => {
+  it("sends the caller's name to the backend instead of the key", async () => {
     for (const value of ['key-a', 'key-a2'])
       expect(await get('default', { ...key(value), 'x-caller': 'bob' })).to.deep.equal({
         url: '/',
@@ -77,7 +77,7 @@ describe('API keys', () => {
     expect(await get('other', { cookie: 'a=1; key=key-a' })).to.deep.equal({ ...ann, cookie: 'a=1' });
   });
 
-  it('accepts the scheme that its 401 names', async () => {
+  it('accepts a key in Authorization, with the scheme from its WWW-Authenticate header', async () => {
     const { headers } = await fixture.send({ host: 'default.test', path: '/' });
     const authorization = `${String(headers['www-authenticate'])} key-a`;
     for (const route of ['default', 'other', 'either']) {
@@ -88,7 +88,7 @@ describe('API keys', () => {
     expect(await get('default', { ...key('key-a'), authorization })).to.include({ authorization });
   });
 
-  it('shows a key with that scheme to the cache and the backend as X-API-Key', async () => {
+  it('passes a key from Authorization to the cache and the backend as X-API-Key', async () => {
     for (const [caller, value] of Object.entries({ ann: 'key-a', bob: 'key-b' }))
       expect(await get('forwarded', { authorization: `ApiKey ${value}` }, '/vary')).to.deep.equal({
         url: '/vary',
@@ -97,7 +97,7 @@ describe('API keys', () => {
       });
   });
 
-  it('counts a key with that scheme towards a limit on X-API-Key', async () => {
+  it('counts a key from Authorization towards a limit on X-API-Key', async () => {
     expect(await get('metered', key('key-a'))).to.include({ caller: 'ann' });
     expect(await get('metered', { authorization: 'ApiKey key-a' })).to.equal(429);
     expect(await get('metered', { ...key(''), authorization: 'ApiKey key-a' })).to.equal(401);

@@ -173,7 +173,7 @@ describe('a rate limit with count: Backend', function () {
     expect((await get('pages', path, 'crawler')).status).to.equal(429);
   });
 
-  it('leaves a background refresh to the next client, and counts it there', async () => {
+  it('skips the background refresh for a limited client, and counts it for the next client', async () => {
     const path = '/stale-refresh?control=max-age=60,stale-while-revalidate=600';
     await get('pages', path, 'refresh');
     expect(await inTurn(3, () => get('pages', path, 'crawler'))).to.equal('200 200 200');
@@ -198,7 +198,7 @@ describe('a rate limit with count: Backend', function () {
     expect([others, seen.get('/mixed')]).to.deep.equal([{ 200: 10 }, 1]);
   });
 
-  it('does not count in one limit what another refuses', async () => {
+  it('does not count a request that another limit refuses', async () => {
     expect(await inTurn(6, (index) => get('both', `/a${index}`, 'a'))).to.equal('200 200 200 429 429 429');
     expect(await inTurn(3, (index) => get('both', `/b${index}`, 'b'))).to.equal('200 200 429');
   });
@@ -245,7 +245,7 @@ describe('a rate limit with count: Backend', function () {
     expect(headers['ratelimit']).to.include(';r=1;');
   });
 
-  it('never cuts a download whose slices are lost after it has begun', async () => {
+  it('completes a running download whose cached slices are lost, even over the limit', async () => {
     const path = '/large-lost';
     await get('pages', path, 'lost', { headers: { range: 'bytes=0-' } });
     const headers = { host: 'pages.test', 'user-agent': 'crawler' };
@@ -282,7 +282,7 @@ describe('a rate limit with count: Backend', function () {
     }
   });
 
-  it('fails closed together with connections', async () => {
+  it('fails closed if it is combined with a connection limit', async () => {
     expect((await get('invalid', '/', 'a')).status).to.equal(500);
   });
 });

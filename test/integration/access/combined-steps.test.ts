@@ -165,14 +165,14 @@ describe('three features on one rule', function () {
 
   after(() => fixture.stop());
 
-  it('ExternalAuth checks a rewrite that waits for a TricksterFilter', async () => {
+  it('ExternalAuth checks a rewrite that runs after a TricksterFilter', async () => {
     for (const name of ['of-policy', 'listed-first', 'listed-last', 'snippet']) {
       expect((await send(name)).status, name).to.equal(403);
       expect(got.has('app'), name).to.equal(false);
     }
   });
 
-  it('ExternalAuth checks such a rewrite of a header that it both receives and returns', async () => {
+  it('ExternalAuth checks a header that it both receives and returns, if a rewrite after a TricksterFilter sets it', async () => {
     expect((await send('both-lists')).status).to.equal(403);
   });
 
@@ -194,7 +194,7 @@ describe('three features on one rule', function () {
     }
   });
 
-  it('such a rewrite may remove a header, and set credentials for the backend', async () => {
+  it('a rewrite after a TricksterFilter may remove a header, and set credentials for the backend', async () => {
     expect((await send('removed')).status).to.equal(200);
     expect(got.get('login')).not.to.have.property('x-role');
     expect(got.get('app')).not.to.have.property('x-role');
@@ -203,7 +203,7 @@ describe('three features on one rule', function () {
     expect(got.get('app')).to.include({ authorization: 'inner' });
   });
 
-  it('such a rewrite runs once, after the filter and with the verified identity', async () => {
+  it('a rewrite after a TricksterFilter runs once, with the verified identity', async () => {
     await send('once', '/a');
     expect(got.get('app')).to.include({ url: '/a/a', 'x-tag': 'editor', 'x-checked': '/a,guest,ann' });
     await send('map');
@@ -244,7 +244,7 @@ describe('three features on one rule', function () {
     expect(JSON.stringify(denied.headers)).not.to.contain('secret');
   });
 
-  it("routes behind a listener filter match what the Gateway's filter deletes", async () => {
+  it("routes behind a listener filter can match on a header that the Gateway's filter deletes", async () => {
     expect((await send('set', '/key')).status).to.equal(200);
     expect(got.get('mirror')).to.include({ url: '/key' }).and.not.have.property('x-key');
   });
@@ -317,7 +317,7 @@ describe('edits in front of the ExternalAuth of another rule', function () {
     expect((await send('escaped-shared', '/admin%2Fx')).status).to.equal(403);
   });
 
-  it('edits that tell the service nothing leave escaped paths and changed URLs to its verdict', async () => {
+  it('an escaped path or a changed URL is left to ExternalAuth if the edits do not affect its request', async () => {
     for (const [name, path] of [
       ['tagged', '/move'],
       ['tagged', '/admin%2Fx'],
@@ -414,7 +414,7 @@ describe('an API key that ExternalAuth checks', function () {
       expect([await send(name, {}), await send(name)], name).to.deep.equal([401, 'backend,backend']);
   });
 
-  it('gives an identity that a waiting rewrite can keep from the backend', async () => {
+  it('gives an identity that a rewrite after a TricksterFilter can remove for the backend', async () => {
     expect(await send('no-user')).to.equal(',ann');
   });
 });

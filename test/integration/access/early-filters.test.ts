@@ -106,7 +106,7 @@ describe('guards that run before a rewrite or an authentication', function () {
     expect([await get('grpc', '/api', { 'x-user': 'admin' }), await get('grpc')]).to.deep.equal([403, '/']);
   });
 
-  it('find the identity of a later service among the headers that they list', async () => {
+  it('see the identity header of a later service when they iterate over all headers', async () => {
     expect([await get('listing'), await get('listing', '/', { 'x-team': 'red' })]).to.deep.equal([403, 403]);
   });
 
@@ -115,7 +115,7 @@ describe('guards that run before a rewrite or an authentication', function () {
       expect([await get(flag, '/en/api/admin'), await get(flag, '/en/a')]).to.deep.equal([403, '/a']);
     });
 
-  it("do not switch off a route's locations by changing the path", async () => {
+  it("do not bypass the locations of a route's snippet by changing the path", async () => {
     expect([await get('prefix', '/admin'), await get('prefix', '/closed')]).to.deep.equal([403, 500]);
   });
 
@@ -136,13 +136,13 @@ describe('guards that run before a rewrite or an authentication', function () {
   });
 
   for (const name of ['modified', 'filtered'])
-    it(`count by a key that is removed before a gRPC service: ${name}`, async () => {
+    it(`count a rate limit by a header that is removed before a gRPC service: ${name}`, async () => {
       const results = [];
       for (const key of ['a', 'b', 'a']) results.push(await get(name, '/', { 'x-key': key }));
       expect(results).to.deep.equal(['/', '/', 429]);
     });
 
-  it('count by a verified header before a modifier changes it, and wait for that of ExternalAuth', async () => {
+  it('count a rate limit by a verified header before a modifier removes it, or by a header of ExternalAuth after its call', async () => {
     const results = [];
     for (const name of ['user', 'team'])
       for (const user of ['ann', 'bob', 'ann'])

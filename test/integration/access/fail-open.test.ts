@@ -66,7 +66,7 @@ describeOverProtocols('an authentication service that fails open', (protocol) =>
     await Promise.all(Array.from({ length: 9 }, (_, index) => client(index)));
   });
 
-  it('admits the requests of one failing endpoint', async () => {
+  it('admits the requests whose check reaches a failing endpoint', async () => {
     for (let round = 0; round < 10; round++)
       expect((await fixture.send({ host: 'half.test' })).status).to.equal(200);
   });
@@ -118,7 +118,7 @@ describeWithModSecurity('a firewall that fails open [extended]', () => {
 
   after(() => fixture.stop());
 
-  it('refuses a request that makes its own inspection fail, unless it only detects', async () => {
+  it('refuses a request that makes its own inspection fail, except in detect mode', async () => {
     expect((await fixture.send({ host: 'block.test', ...slow })).status).to.equal(503);
     const queued = await Promise.all(
       Array.from({ length: 7 }, () => fixture.send({ host: 'block.test', ...slow })),

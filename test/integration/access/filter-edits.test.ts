@@ -171,7 +171,7 @@ describe("the edits of a Gateway's filter", function () {
   });
 
   for (const name of ['header', 'query'])
-    it(`leave a route's rate limit its key: ${name}`, async () => {
+    it(`do not remove the key of a route's rate limit: ${name}`, async () => {
       const statuses = [];
       for (const key of ['a', 'b', 'a']) statuses.push(await send(name, `/a?key=${key}`, { 'x-key': key }));
       expect(statuses).to.deep.equal([200, 200, 429]);
@@ -186,7 +186,7 @@ describe("the edits of a Gateway's filter", function () {
     expect(got.get('app')).to.include({ url: '/v1/a?q=1' });
   });
 
-  it('give way to a URLRewrite before ExternalAuth', async () => {
+  it('are overridden by a URLRewrite before ExternalAuth', async () => {
     await send('twice');
     for (const name of ['login', 'app']) expect(got.get(name)).to.include({ url: '/b' });
   });

@@ -78,7 +78,7 @@ describe('the state and cache key URL of a TricksterFilter', () => {
   });
 
   for (const method of ['PURGE', 'POST'])
-    it(`stores one entry for all spellings, which a ${method} of any spelling removes`, async () => {
+    it(`stores one entry for all URLs with the same key URL, which a ${method} of any of them removes`, async () => {
       const stored = await get('key', `/${method}?b&a&c`);
       expect(await get('key', `/${method}?a&b&c`)).to.equal(stored);
       expect(await get('key', `/${method}?a&b`)).not.to.equal(stored);

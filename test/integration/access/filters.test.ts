@@ -245,7 +245,7 @@ describeOverProtocols('TricksterFilter', function (protocol) {
         );
       });
 
-      it('gives a CDN no longer lifetime for a request whose response is not stored', async () => {
+      it('does not extend the CDN lifetime of a response that is not stored for its request', async () => {
         const [page, ann] = ['/cdn?h.content-type=text/html', { cookie: 'sid=ann' }];
         for (const [route, path, headers, expected] of [
           ['lifetime', page, ann, undefined],
@@ -331,7 +331,7 @@ describeOverProtocols('TricksterFilter', function (protocol) {
         expect((await send('denied')).headers).not.to.have.property('x-peek');
       });
 
-      it('changes the stale response that replaces one on which it has failed', async () => {
+      it('also edits the stale response that is served after it has failed on a new one', async () => {
         const path = '/?h.cache-control=max-age=1,stale-if-error=999&h.age=5&h.etag=%221%22&h.x-internal=1';
         const { body: stored } = await send('stale', path);
         const { body, headers } = await send('stale', path, { headers: { 'x-fail': '1' } });
@@ -360,7 +360,7 @@ describeOverProtocols('TricksterFilter', function (protocol) {
         expect((await send('location', '/?to=/admin')).status).to.equal(500);
       });
 
-      it('leaves to a later rewrite only the paths below its prefix', async () => {
+      it('sets a path that a later prefix rewrite changes only if the prefix still matches', async () => {
         expect((await echoed('prefix', '/old?to=/old/a')).url).to.match(/^\/new\/a\?/);
         expect((await echoed('prefix', '/old?to=/old../a')).url).to.match(/^\/old\.\.\/a\?/);
       });
@@ -374,7 +374,7 @@ describeOverProtocols('TricksterFilter', function (protocol) {
         expect(await isShared('nameless', '/', ann, bob)).to.equal(false);
       });
 
-      it('guards the other spellings of its path, and follows the guards of theirs', async () => {
+      it("applies to other spellings of its path, and does not bypass another rule's guard through such a spelling", async () => {
         expect((await send('move', '//signed')).status).to.equal(403);
         expect((await send('move', '//admin?to=/open')).status).to.equal(401);
       });
@@ -417,7 +417,7 @@ describeOverProtocols('TricksterFilter', function (protocol) {
         expect(await isShared('bucket', express)).to.equal(true);
       });
 
-      it('shares such a response under key.authenticated, but not with a CDN', async () => {
+      it("shares a user's public response without a lifetime under key.authenticated, but not with a CDN", async () => {
         const path = '/?h.cache-control=public,max-age=0';
         expect(await isShared('shared-files', path, passwordOf('ann'), passwordOf('bob'))).to.equal(true);
         const { headers } = await send('shared-files', path, { headers: passwordOf('ann') });

@@ -193,7 +193,7 @@ describeOverProtocols('single sign-on with OpenID Connect', function (protocol) 
     expect(ann.cookiesFor('both.test').filter((pair) => !pair.includes('-logout='))).to.deep.equal([]);
   });
 
-  it('sends a failed login on to its page if another tab has signed in, or if the login page had expired', async () => {
+  it('redirects a failed login to the original URL if another tab has signed in, or if the login page had expired', async () => {
     const ann = browser();
     const state = new URL((await ann.open('http://app.test/old')).headers.location ?? '').searchParams.get(
       'state',

@@ -280,7 +280,7 @@ describe('generated rules with three to five features', function () {
     }
   });
 
-  it('a step that does nothing changes nothing, except that ExternalAuth may check more', async () => {
+  it('adding a no-op step changes no result, except that ExternalAuth may check more', async () => {
     const differences = new Map<Rule, string>();
     for (const [rule, other] of CASES.flatMap((one) => one.idle.map((idle) => [one.rule, idle] as const)))
       for (const probe of PROBES) {
@@ -293,7 +293,7 @@ describe('generated rules with three to five features', function () {
     expect([...differences.values()]).to.deep.equal([]);
   });
 
-  it('a guard admits no request that was denied', async () => {
+  it('adding a guard never admits a request that was denied without it', async () => {
     const admitted = [];
     let denied = 0;
     for (const { rule, guarded } of CASES)

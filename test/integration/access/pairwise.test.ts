@@ -148,12 +148,12 @@ describe('every pair of controls and filters', function () {
     });
   }
 
-  it('has a row for every control', () => {
+  it("is covered: the test's table has a row for every control", () => {
     expect(Object.keys(FEATURES)).to.include.members(Object.keys(STEPS));
   });
 
   for (const name of NAMES)
-    it(`nothing admits what ${name} refuses, or undoes its edits`, async () => {
+    it(`no other feature admits a request that ${name} refuses, or undoes its edits`, async () => {
       const faults: string[] = [];
       for (const pair of [...ON_ONE_ROUTE, ...OF_TWO_OWNERS])
         if (pair.names.includes(name)) faults.push(...(await faultsOf(name, pair)));

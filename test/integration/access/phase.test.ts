@@ -260,7 +260,7 @@ describe('The phase of a policy', function () {
 
   after(() => fixture.stop());
 
-  it('gives an Early filter its key again, and repeats no path rewrite, in the rule to which a snippet sends the request', async () => {
+  it('restores the key for an Early filter, and does not repeat its path rewrite, after a snippet reroutes the request', async () => {
     const request = { host: 'moved.test', path: '/old/a' };
     expect((await fixture.send({ ...request, headers: { 'x-org': 'acme' } })).body).to.equal(
       '/new/v1/a personal',
@@ -290,7 +290,7 @@ describe('The phase of a policy', function () {
     ]);
   });
 
-  it('has an edited header checked whatever its name', async () => {
+  it('lets ExternalAuth check an edited header even if its name looks like a credential', async () => {
     const [early] = await outcomes('project', '/?id=secret', { headers: { 'x-project-key': 'own' } });
     expect(early).to.equal('403, 1 calls');
   });
@@ -303,7 +303,7 @@ describe('The phase of a policy', function () {
     ]);
   });
 
-  it("does not take a route's rewrite past a more trusted filter without a phase", async () => {
+  it("does not move a route's rewrite before a more trusted filter that has no phase", async () => {
     expect(await outcomes('guarded', '/admin')).to.deep.equal(Array(3).fill('418, 0 calls'));
   });
 

@@ -57,7 +57,7 @@ describe("a Gateway's filter with a precheck before a route's snippet [extended]
     expect((await browser.visit('http://sso.test/a?bot=1')).status).to.equal(410);
   });
 
-  it('knows the user of a digest, which is still valid only once', async () => {
+  it('knows the user of digest authentication, and a replayed request is still refused', async () => {
     const send = (headers = {}) => gateway.send({ host: 'digest.test', path: '/a', headers });
     const [, nonce = ''] = /nonce="([^"]+)"/.exec(String((await send()).headers['www-authenticate'])) ?? [];
     const response = md5(md5('ann', 'lab', 'secret'), nonce, '00000001', 'c', 'auth', md5('GET', '/a'));

@@ -10,7 +10,7 @@ const auth = (name: string, allowedHeaders: string[], allowedResponseHeaders: st
 });
 const ROLES = auth('roles', ['X-Tenant'], ['X-Role', 'X-Token']);
 
-describeOverProtocols('a further call of ExternalAuth', function (protocol) {
+describeOverProtocols('a second call of ExternalAuth after the edits of a policy', function (protocol) {
   this.timeout(60_000);
   const fixture = new AccessFixture(protocol);
   let tokens = 0;
@@ -61,24 +61,24 @@ describeOverProtocols('a further call of ExternalAuth', function (protocol) {
 
   after(() => fixture.stop());
 
-  it("replaces the token, and removes the role that the client's tenant gave", async () => {
+  it('replaces the token of the first call, and removes a role that only the first call returned', async () => {
     expect((await send('other')).body).to.equal(`other,,${tokens}`);
   });
 
-  it("follows a check of the client's value, which a filter reads before the rewrite replaces it", async () => {
+  it("follows a first call with the client's header value, which a filter reads before a rewrite replaces it", async () => {
     expect((await send('waiting', { 'x-tenant': 'closed' })).status).to.equal(403);
     expect((await send('waiting')).body).to.match(/^own,admin,/);
   });
 
-  it('has a later service check the new identity', async () => {
+  it('makes a later service check the new identity', async () => {
     expect([(await send('chain-own')).status, (await send('chain-other')).status]).to.deep.equal([200, 403]);
   });
 
-  it('checks a value that replaces one which the service has returned', async () => {
+  it('checks a header that the service has returned and a policy has then replaced', async () => {
     expect((await send('returned')).status).to.equal(403);
   });
 
-  it("leaves an earlier service the client's token, but not the client's role", async () => {
+  it("sends an earlier service the client's token, but not a role that the client claims", async () => {
     for (const name of ['exchange', 'service']) {
       expect((await send(name, { 'x-token': 'valid' })).body, name).to.equal(`other,,${tokens}`);
       expect((await send(name, { 'x-role': 'admin' })).status, name).to.equal(403);

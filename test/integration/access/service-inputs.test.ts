@@ -134,7 +134,7 @@ describeOverProtocols('what authenticators receive', function (protocol) {
       expect(forwarded.join()).not.to.include(KEY);
     });
 
-  it('forwards Proxy-Authorization on no route without a login', async () => {
+  it('does not forward Proxy-Authorization on a route without a login', async () => {
     for (const route of ['open', 'snippet'])
       for (const version of versions) expect((await send(route, KEY, version)).status).to.equal(200);
     expect(forwarded.join()).not.to.include(KEY);
@@ -172,7 +172,7 @@ describeOverProtocols('what authenticators receive', function (protocol) {
     expect((await send('keyed', 'ann')).body).to.equal(body);
   });
 
-  it("gives a gRPC service the gateway's own facts, and returns every header of its denial", async () => {
+  it("sends a gRPC service the gateway's values instead of forged x-envoy headers, and returns every header of its denial", async () => {
     const forged = {
       'x-request-id': 'a',
       'x-envoy-internal': 'true',

@@ -131,7 +131,7 @@ describe('address lists on TCP, TLS and UDP listeners', () => {
       await expectDropped('address-denied');
     });
 
-  it('closes the listeners of a list that cannot be loaded, and keeps what is open', async () => {
+  it('refuses new connections if a list cannot be loaded, and keeps open connections and sessions', async () => {
     await gateway.edit(site());
     await reaches(OFFICE);
     const [open, session] = [clients.at(-1)!, await UdpPeer.silent()];
@@ -220,7 +220,7 @@ describe('address lists on TCP, TLS and UDP listeners', () => {
     expect((await sendRequest(gateway.ports, { path: '/' })).status).to.equal(403);
   });
 
-  it('names the listeners that a login misses in a note, which passes --strict', async () => {
+  it('notes the listeners to which a login cannot apply, without failing validate --strict', async () => {
     await gateway.edit(site({ authentication: LOGIN }));
     const { text, exitCode } = validate();
     expect(text).to.match(/note: .*spec\.authentication.* listeners tcp, udp, tls\n/);

@@ -265,7 +265,7 @@ describe("a token that the Gateway's login replaces", () => {
   });
   after(() => fixture.stop());
 
-  it("reaches the listener's service, unlike the client's role", async () => {
+  it("still reaches the listener's ExternalAuth, whereas a role that the client claims does not", async () => {
     const headers = { 'x-auth-token': 'outer', 'x-role': 'admin' };
     expect(await fixture.send({ host: 'plain.test', headers })).to.include({ status: 200, body: 'inner' });
   });

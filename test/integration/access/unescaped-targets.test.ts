@@ -99,7 +99,7 @@ describeOverProtocols('a backslash or a raw byte in a target', function (protoco
   }
 
   if (protocol === 'TCP') {
-    it('an offer of TLS neither fails with an HTTP/2 backend nor bypasses the cache', async () => {
+    it('Upgrade: TLS/1.2 neither fails with an HTTP/2 backend nor bypasses the cache', async () => {
       const offer = { connection: 'Upgrade', upgrade: 'TLS/1.2' };
       expect([await isHit('/offer', offer), await isHit('/offer', offer)]).to.deep.equal([false, true]);
       expect((await fixture.send({ host: 'plain.test', method: 'OPTIONS', headers: offer })).status).to.equal(

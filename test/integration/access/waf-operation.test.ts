@@ -138,7 +138,7 @@ describeWithModSecurity('mistakes in the rules of the firewall', () => {
     );
   });
 
-  it('are said to be unchecked without the library', () => {
+  it('are reported as unchecked by validate if ModSecurity cannot be loaded', () => {
     const { text, exitCode } = validate([MISTAKES.range[0]], {
       engine: { waf: { library: '/no/such/library.so' } },
     });

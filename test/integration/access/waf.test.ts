@@ -194,7 +194,7 @@ describeWithModSecurity('the web application firewall', () => {
       expect([await statusOf('plain', put), await statusOf('rest', put)]).to.deep.equal([403, 200]);
     });
 
-    it('applies each exclusion only where it says', async () => {
+    it('applies each exclusion only to the paths, rules and fields that it names', async () => {
       const value = encodeURIComponent(SQL);
       const expected = {
         [`/rule?q=${value}`]: 200,

@@ -1,6 +1,6 @@
 /**
- * Compiles the access controls of the configuration into the slots that rules refer to. It does not depend on where a
- * control was defined. A control that is missing or cannot be compiled denies every request.
+ * Compiles the access controls into the slots that rules refer to, whether a policy or the configuration file
+ * has defined them. A control that is missing or cannot be compiled denies every request.
  */
 import { changedKeys } from '../../../shared/util/collections/differences.js';
 import { messageOf } from '../../../shared/util/errors.js';
@@ -42,7 +42,7 @@ export class AccessControls {
     this.#controls = controls;
   }
 
-  /** The slots for rules that will be served with `controls`. */
+  /** Returns the slot lookup for compiling the rules of a configuration with these `controls`. */
   slotsFor(controls = this.#controls): ControlSlots {
     return {
       domainCredentials: this.#types.domainCredentials,

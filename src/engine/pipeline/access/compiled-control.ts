@@ -36,7 +36,7 @@ export interface CompiledControl {
    */
   attempt?(exchange: PipelineExchange, isFinal: () => boolean): StepOutcome;
   /**
-   * Whether the path has changed, since the control allowed the request, to one that the control treats differently.
+   * Whether the path now selects another `location` of the snippet than when the control allowed the request.
    */
   guardsNewPath?(exchange: StepExchange): boolean;
   /**
@@ -46,7 +46,10 @@ export interface CompiledControl {
   ownsBackend?(exchange: PipelineExchange): boolean;
   /** Allows the request, responds to it, or suspends it until an external check completes. */
   admit(exchange: PipelineExchange): StepOutcome;
-  /** The verdict of `admit` for a connection or session that has no requests. Undefined if it cannot be determined. */
+  /**
+   * The verdict of `admit` for a TCP or TLS connection or a UDP session. Undefined if it cannot be
+   * determined.
+   */
   allowsAddress?(address: string): boolean | undefined;
   /**
    * Called once all controls have allowed the request. Removes data that the control needed and the backend must not
@@ -66,8 +69,8 @@ export interface CompiledControl {
 export type PlainControl<C extends AccessControl = AccessControl> = Revealed<C>;
 
 /**
- * The services that controls get. A type of control adds the state that its instances in a worker share, and the
- * registry of controls provides that state.
+ * The services that controls get. Each type of control may extend this interface with state that its
+ * instances share within a worker. The registry of controls provides that state.
  */
 // eslint-disable-next-line @typescript-eslint/no-empty-object-type -- filled by declaration merging
 export interface ControlServices extends EngineServices {}
@@ -87,7 +90,7 @@ export interface EngineServices {
   readonly onWarning: (control: string, problem: string) => void;
 }
 
-/** How workers run one type of control. Its position in a rule follows from its definition. */
+/** How workers run one type of control. The type's definition decides where it runs among a rule's steps. */
 export interface ControlStep<C extends AccessControl = AccessControl> {
   /** Set if the control changes the responses to allowed requests: all of them, or only those of backends. */
   readonly responds?: 'always' | 'from-backends';
@@ -96,7 +99,10 @@ export interface ControlStep<C extends AccessControl = AccessControl> {
    * its slot is removed with it.
    */
   readonly isData?: boolean;
-  /** Throws if the control cannot be used. All workers share the `memory` of `createMemory` and the `pool` of `createPool`. */
+  /**
+   * Throws if the control cannot be used. `memory` comes from `createMemory`, and `pool` from `createPool`.
+   * All workers share both.
+   */
   compile(
     control: PlainControl<C>,
     services: ControlServices,

@@ -1,4 +1,7 @@
-/** A client cannot supply an identity: identity headers are removed before any step of their owner can read them. */
+/**
+ * Keeps clients from forging an identity. The client's values of an authenticator's identity headers are
+ * removed before any step of that authenticator's owner can read them.
+ */
 import { isCredentialName } from '../../../shared/ir/credential-names.js';
 import { type ExternalAuth, receivesHeader } from '../../../shared/ir/http-filter.js';
 import {
@@ -24,8 +27,8 @@ export interface IdentitySource {
   /** The index of the step before which the identity headers are removed. Default: 0. */
   readonly position?: number;
   /**
-   * The authentication service may see the client's values ("claims") of its own identity headers, because no more
-   * trusted step can delete them.
+   * Whether the authentication service may see the client's values ("claims") of the headers that it returns.
+   * False if a more trusted step could delete those values.
    */
   readonly keepsClaims?: boolean;
 }
@@ -52,8 +55,8 @@ export function sourcesOf(
   const position = removalPosition(steps, 'route');
   const hasService = controlsOf(steps).some((step) => authenticates(step) && step.isSelfContained !== true);
   const ofServices = services.flatMap(({ allowedRequestHeaders, allowedResponseHeaders }, index) => {
-    // Two kinds of headers are not removed: those in both lists, which the service verifies and replaces, and
-    // credentials that an earlier service may have to verify.
+    // Two kinds of headers are kept. The service verifies and replaces a header that it both receives and
+    // returns. An earlier service may have to verify a credential.
     const fields = new IdentityFields(allowedResponseHeaders, [...allowedRequestHeaders, 'x-api-key']);
     const isNeeded = (name: string): boolean =>
       isCredentialName(name) &&
@@ -96,12 +99,13 @@ export function identityRemoval(
       controls = all.map(({ slot }) => slot.control);
     }
     for (const name of names) {
-      // Keep a header that a listener's filter, or the rule before a reroute, has verified.
+      // Keep a header that is already verified, by a listener's filter or by the previous rule of a rerouted
+      // request.
       const isVerified = caller?.identity.some(
         (text, index) => index % 2 === 0 && withHyphens(text) === name,
       );
       if (isVerified === true) continue;
-      // Drop a client's value that was saved for the authenticator of another rule, before a reroute.
+      // After a reroute, drop the client's value that was saved for the previous rule's authenticator.
       if (!claimed.includes(name)) exchange.history?.claims?.remove(name);
       else
         for (const value of request.fields.getAll(name))
@@ -112,8 +116,8 @@ export function identityRemoval(
 }
 
 /**
- * Whether the client's value of a header is saved for the service that returns this header. It is not if another
- * authenticator sets the header too, because the service could mistake the client's value for that result.
+ * Whether the client's value of a header is saved for the service that returns this header. False if another
+ * authenticator sets the header too, because the service could mistake the client's value for a verified one.
  */
 function isForOwnService(sources: readonly IdentitySource[], name: string): boolean {
   const [only, other] = sources.filter(({ slot }) => slot.control?.identityFields?.has(name));
@@ -127,8 +131,8 @@ function isForOwnService(sources: readonly IdentitySource[], name: string): bool
 function namesDueBy(sources: readonly IdentitySource[], at: number): readonly string[] {
   return sources.flatMap(({ slot: { control }, owner, position = 0 }) => {
     if (position > at) return [];
-    // A less trusted owner cannot prevent the removal by declaring the header a credential, unless the control has
-    // `release`, which removes the header on exempt paths.
+    // A less trusted owner cannot prevent the removal by declaring the header a credential. The exception is
+    // a control with `release`, which removes the header itself on exempt paths.
     const lowest = control && 'release' in control ? 0 : TRUST_LEVELS.indexOf(owner);
     const readers = sources.filter((other) => TRUST_LEVELS.indexOf(other.owner) >= lowest);
     return (control?.identityFields?.names ?? [])

@@ -6,7 +6,7 @@ import type { PipelineExchange, RequestStep, RuleEntry } from '../exchange/excha
 import type { ControlSlot, ControlSlots } from './control-slot.js';
 
 interface RuleTrust {
-  /** A control that is not listed belongs to the route. */
+  /** The owner of each control, by key. The default is the route. */
   readonly trustLevels: Readonly<Record<string, TrustLevel>>;
   readonly authenticators: readonly ControlSlot[];
   /** Authenticators of the host that do not run for this rule. Browsers send their credentials anyway. */
@@ -56,9 +56,9 @@ export function claimForListener(
 }
 
 /**
- * Wraps a step so that its change of the URL is discarded if one of the `trusted` controls sends the request to its own
- * backend. That control has checked the URL, and may add credentials for a backend to which the step's owner has no
- * access.
+ * Discards the step's change of the URL if one of the `trusted` controls proxies the request itself
+ * (`proxy_pass`). That control has checked the URL, and may add credentials for a backend that the step's
+ * owner must not use.
  */
 export function keepingUrlOf(trusted: readonly ControlSlot[], step: RequestStep): RequestStep {
   if (trusted.length === 0) return step;

@@ -29,8 +29,8 @@ export function firstRequest(exchange: PipelineExchange): PlainRequestHead {
 }
 
 /**
- * Reverts what the filters have added or changed. Removed values stay hidden, except for credentials that only the
- * route's own filters have edited.
+ * Reverts the values that the filters have added or changed. A value that they have removed is not restored,
+ * unless it is a credential that only the route's own filters have edited.
  */
 function revertAdditions(exchange: PipelineExchange, edits: readonly Edit[]): void {
   if (edits.length === 0) return;

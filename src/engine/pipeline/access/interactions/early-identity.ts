@@ -85,8 +85,8 @@ export function withIdentity(
 }
 
 /**
- * Removes the result of an early call when ExternalAuth is reached, so that the service does not receive its own
- * identity headers.
+ * Removes the identity of an early call when the request reaches ExternalAuth's own position, so that the
+ * service does not receive the headers that it has returned.
  */
 export function withdrawEarlyIdentity(exchange: PipelineExchange): void {
   const call = earlyCalls.get(exchange);
@@ -125,8 +125,8 @@ function readsIdentity({ history }: PipelineExchange, later: readonly LaterServi
 }
 
 /**
- * Calls the services early. A denial is only recorded, because a filter that the rule lists may still respond without a
- * login.
+ * Calls the services early. A denial is recorded but not sent yet, because a TricksterFilter in the rule's
+ * `filters` may still respond without a login.
  */
 async function callEarly(
   exchange: PipelineExchange,

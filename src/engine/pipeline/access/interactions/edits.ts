@@ -28,7 +28,7 @@ export function alwaysContinue(run: (exchange: PipelineExchange) => void): Reque
   };
 }
 
-/** Returns a function that undoes what steps do to the exchange from now on. */
+/** Saves the state of the exchange, and returns a function that restores that state. */
 export function checkpoint(exchange: PipelineExchange): () => void {
   const { request, filterEffects, cacheDirectives, urlDerivedAuthority } = exchange;
   const history = historyOf(exchange);
@@ -91,8 +91,8 @@ export function recordingEdits(
 }
 
 /**
- * Lets a rewrite change the path and host only once. After a snippet has rerouted the request, they are already
- * rewritten.
+ * Lets a rewrite change the path and host only on its first run. The rewrite runs again if a snippet reroutes
+ * the request to another rule.
  */
 export function rewritingUrlOnce(key: string, step: RequestStep): RequestStep {
   return {

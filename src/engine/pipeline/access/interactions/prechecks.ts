@@ -63,16 +63,17 @@ export function prechecking(filters: readonly RequestStep[]): RequestStep {
 }
 
 /**
- * True for IP ACLs, GeoIP, rate limits and built-in authenticators. These may run twice for one request, and a rate
- * limit still counts the request once.
+ * True for IP ACLs, GeoIP rules without a header, rate and body limits, the firewall, and built-in
+ * authenticators. Their steps may run twice for one request. A rate limit still counts the request once.
  */
 export function isBuiltInGuard({ stage, role, isSelfContained }: RuleControl): boolean {
   return stage === 'access' && isSelfContained === true && role !== 'edit';
 }
 
 /**
- * Lets a precheck respond only after the built-in guards, as a filter without a precheck does. If a trial run would
- * respond, the guards run early, and the precheck runs again with the identity that they have established.
+ * Delays the response of a precheck until the built-in guards have run, as for a filter without a precheck.
+ * The precheck first runs as a trial. If it would respond, the guards run early, and the precheck runs again
+ * with the authenticated identity.
  *
  * @param precheck builds the precheck, given a function that runs a filter whose verdict counts.
  */
@@ -114,7 +115,7 @@ export function respondingAfter(
   return [begin, ...early, { run: decide }];
 }
 
-/** Hides credentials from a step that precedes their authenticator, including those in identity headers. */
+/** Hides credentials and unverified identity headers from a step that precedes their authenticator. */
 export function concealing(step: RequestStep, isIdentityHeader: (name: string) => boolean): RequestStep {
   return {
     run: (exchange) => {

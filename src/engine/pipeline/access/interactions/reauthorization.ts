@@ -56,7 +56,7 @@ export function reauthorization(
         for (const step of rewrites) step.run(exchange);
         const edited = PlainRequestHead.of(exchange.request);
         undo();
-        // These edits usually precede the call, so a value that they set is meant for the service.
+        // A policy's rewrites usually run before the call, so a value that they set is meant for the service.
         const { fields } = isListed ? grant.request : exchange.request;
         const intended = named.filter(
           (name) => edited.fields.has(name) && !hasSameValues(fields, edited.fields, name),
@@ -94,8 +94,8 @@ export function reauthorizing(step: RequestStep, owner?: string): RequestStep {
 }
 
 /**
- * Builds the request for a repeated call. It has the credentials of the first call, except for the `intended` headers.
- * It lacks the identity headers that this service or a later one has returned.
+ * Builds the request for a repeated call. Its credentials are those of the first call, except in the
+ * `intended` headers. The identity headers that this service or a later one has returned are reverted.
  */
 function requestFor(
   exchange: AuthExchange,

@@ -109,7 +109,8 @@ export class StepInteractions {
     );
     const own = this.#keepingUrl(step, mayReroute ? undoneOnReroute(once) : once);
     if (!isTricksterFilter(step)) return this.#recorded(step, position, own);
-    // A Late filter expects the identity, so it fails closed if only a backendRef's service would provide that.
+    // A Late filter expects a verified identity. It fails closed if it reads a header that a backendRef's
+    // ExternalAuth changes later.
     const watched = step.phase === 'Late' && this.#rule.ofBackends.length > 0 ? recordingReads(own) : own;
     const isUnverified = (service: ExternalAuth, name: string): boolean =>
       listsHeader(service, name) && !receivesHeader(service, name);
@@ -132,8 +133,8 @@ export class StepInteractions {
   }
 
   /**
-   * The repeated calls of ExternalAuth after this position. Each follows both the first call and the last filter of a
-   * policy.
+   * Returns the repeated calls of ExternalAuth that run after this position. A service is called again after
+   * its first call or after the last TricksterFilter of a policy, whichever comes later.
    */
   #rechecksAfter(position: number): readonly RequestStep[] {
     const lastFilter = this.#steps.findLastIndex(isPolicyFilter);
