@@ -17,24 +17,28 @@ export function defaultCacheBytes({ memoryBytes }: ProcessLimits): number {
 }
 
 /**
- * The default memory budget for buffered bodies. The workers and the cache leave at least a quarter of the memory, and
- * half of that is reserved for garbage and socket buffers.
+ * The default memory budget for buffered bodies: an eighth of the memory, at most 1 GiB. The workers and the
+ * cache leave at least a quarter of the memory. The other half of that quarter is for garbage and socket
+ * buffers.
  */
 export function defaultBudgetBytes({ memoryBytes }: ProcessLimits): number {
   return Math.min(MAX_BUDGET_BYTES, Math.floor(memoryBytes / 8));
 }
 
 /**
- * The firewall needs one inspector each for small requests, large requests, uploads and slow namespaces, and one to finish
- * a slow inspection.
+ * An inspector is a process of the firewall. Small requests, large requests, uploads and slow namespaces need
+ * one each, and a fifth finishes a slow inspection.
  */
 export const MIN_INSPECTORS = 5;
-/** Inspectors share the last eighth of the memory with garbage, and each needs 30 to 50 MiB of its own. */
+/**
+ * The container memory that allows one inspector. Each uses 30 to 50 MiB, from the eighth of the memory that
+ * is otherwise left for garbage.
+ */
 const MEMORY_PER_INSPECTOR = 200 * MIB;
 
 /**
- * As many inspectors as the memory allows, up to two for each worker: one for small requests and one for large
- * ones.
+ * As many inspectors as the memory allows, but at least `MIN_INSPECTORS`. The maximum is two for each worker
+ * (for small and for large requests), plus three.
  */
 export function defaultInspectors({ memoryBytes }: ProcessLimits, workers: number): number {
   return Math.max(MIN_INSPECTORS, Math.min(2 * workers + 3, Math.floor(memoryBytes / MEMORY_PER_INSPECTOR)));

@@ -22,15 +22,15 @@ export const MEMORY_COSTS = {
 } as const;
 
 /**
- * During a reload or a change of shared settings, memory holds the old configuration, the new one, and the garbage of
- * the translation.
+ * The extra memory for a reload, as a multiple of the configuration's size. During a reload or a change of
+ * shared settings, memory holds the old configuration, the new one, and the garbage of the translation.
  */
 const RELOAD_SHARE = 1.2;
 
 type Item = keyof typeof MEMORY_COSTS;
 
 export type ConfigurationSize = Readonly<Record<Exclude<Item, 'base' | 'traffic'>, number>> & {
-  /** The memory of a cache becomes resident only as it fills. */
+  /** The names of the caches that policies use. Other caches stay empty, and so take no resident memory. */
   readonly usedCaches: readonly string[];
 };
 
@@ -139,7 +139,9 @@ export function findMemoryShortage(demand: MemoryDemand, limitBytes: number): Me
 
 const LIMIT_STEP_MIB = 128;
 
-/** A cache of the default size grows with the limit. */
+/**
+ * The memory limit to recommend, in MiB. It allows for caches of the default size, which grow with the limit.
+ */
 function limitFor(total: number, cache: number, current: number): number {
   const defaultAt = (limit: number): number =>
     defaultCacheBytes({ cores: 1, memoryBytes: limit * MIB }) / MIB;

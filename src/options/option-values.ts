@@ -22,7 +22,7 @@ export function readOptionValues(
   const parsed = parseYaml(text);
   if ('problems' in parsed) return parsed;
   const present = withoutAbsent(OptionsSchema, parsed.value);
-  // A second pass fills in nested defaults: those of the members of a record's default value.
+  // Defaults are applied twice, because the default value of a record has members with defaults of their own.
   const given: unknown = Value.Default(OptionsSchema, overlaid(present, overrides));
   const values: unknown = Value.Default(OptionsSchema, given);
   const problems = describeErrors(OptionsSchema, values);

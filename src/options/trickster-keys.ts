@@ -2,7 +2,7 @@
 
 const REMOVE = 'remove it, because';
 
-/** A row has a section, where `*` stands for any name, the keys in it, and the advice. */
+/** Each row has a section (`*` matches any name), its keys separated by spaces, and the advice for them. */
 const REPLACEMENTS: readonly (readonly [section: string, keys: string, advice: string])[] = [
   ['', 'backends', 'describe each backend with an HTTPRoute, a Service and a TricksterCachePolicy'],
   ['', 'frontend', 'put the ports into the listeners of a Gateway, and the limits into listeners.default'],

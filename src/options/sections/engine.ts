@@ -12,7 +12,7 @@ import {
   sizeFrom,
 } from '../../shared/formats/options/readers.js';
 
-/** The threads that serve traffic. */
+/** The settings of the worker threads, which serve the traffic. */
 export interface EngineOptions {
   /** 0 derives the number from the available cores and memory. */
   readonly workers: number;
