@@ -7,8 +7,9 @@
 const MATOMO_SITE = '[._][0-9a-f-]+[._][0-9a-f]{4}';
 
 /**
- * By script, as regular expressions for whole names. A suffix has the form of the script's IDs and is never arbitrary:
- * Rails names a session `_<application>_session`, so `_hj.*` would match that of an application called hjelp.
+ * The cookie names of each script, as regular expressions for the whole name. A suffix matches only the form
+ * of the script's IDs, never `.*`: Rails names its session cookie `_<application>_session`, so `_hj.*` would
+ * match the session of an application called hjelp.
  */
 export const KNOWN_COOKIES: Readonly<Record<string, string>> = {
   'Google Analytics': `_ga _ga_[A-Z0-9]+ _gali _gat _gat_UA-[0-9-]+ _gat_gtag_UA_[0-9_]+ _gat_gtag_G_[A-Z0-9]+ _gid

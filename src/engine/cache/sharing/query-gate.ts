@@ -32,7 +32,8 @@ export function permitQuery(exchange: Exchange, plan: QueryPlan): QueryPermit | 
   const { request } = exchange;
   const bypass = queryBypassOf(exchange, plan.bypass);
   if (bypass !== undefined) return bypass;
-  // Fetching only the missing points changes the query, which a signature covers.
+  // A signed request bypasses the cache, because fetching only the missing points would change the signed
+  // query.
   if (signedHeadersOf(request) || plan.stripper?.apply(request) === false) return 'signed';
   const terms = plan.reloads?.ignores(exchange) === true ? NO_TERMS : requestTermsOf(request.fields);
   if (terms.noStore) return 'no-store';
@@ -61,7 +62,7 @@ export function permitResult(
     permit: { tenant },
     plan,
   } = query;
-  // A background fetch shares the filters of the request that it is made for.
+  // A background fetch has the filter decisions of the client request that started it.
   const refusal = (fetch.cacheDirectives ?? fetch.filterEffects?.cache)?.refusal;
   if (refusal !== undefined) return refusal;
   const changed = fields.toList();
@@ -82,7 +83,10 @@ export function storedResult(_terms: StoringTerms, fields: string[]): SharedResu
   return { fields: new FieldList(fields) } as SharedResult;
 }
 
-/** The terms for storing a result, or a part of it. It is never fresh by the rules of HTTP: the time series cache decides. */
+/**
+ * The terms for storing a query result, or a part of one. Its HTTP lifetime is 0, because the time-series
+ * cache decides how long the data is used.
+ */
 export function resultTerms(_result: SharedResult, keepMs: number): StoringTerms {
   const terms: ResponseTerms = {
     lifetimeMs: 0,

@@ -30,9 +30,9 @@ const CREDENTIAL_HEADERS =
   ssl-client-subject-dn x-access-token x-api-key x-auth-token x-forwarded-client-cert`.split(/\s+/);
 
 /**
- * Whether the caller's key differs from the anonymous one. By default it does not, and the caller stores and gets only
- * responses with `public` or `s-maxage`. `key.authenticated` gives each user a key, or all authenticated callers one,
- * under which those directives are not needed.
+ * Whether the caller has another cache key than anonymous clients. By default the key is the same, and the
+ * caller stores and gets only responses with `public` or `s-maxage`. `key.authenticated` gives a key to each
+ * user, or one key to all authenticated callers. Under such a key, those directives are not needed.
  */
 export function hasOwnKey(caller: Caller | undefined, { keyAuthenticated }: RequesterPolicy): boolean {
   const principal = caller?.principal;
@@ -80,8 +80,9 @@ export class RequesterRules {
   }
 
   /**
-   * Whether the request has or had a cookie that makes it personal. Analytics cookies do not, nor do cookies that the
-   * policy strips, excepts or has in the key. The gateway's own login cookies do so only under `RequirePublic`.
+   * Whether the request has or had a cookie that makes it personal. Analytics cookies do not count, nor do
+   * cookies that the policy strips, lists in `exceptCookies` or puts into the key. The gateway's own login
+   * cookies count only under `RequirePublic`.
    */
   hasCookies(fields: Fields): boolean {
     if (!this.hasUnkeyed(fields, 'cookie')) return false;

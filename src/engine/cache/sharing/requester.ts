@@ -27,8 +27,8 @@ export function privateKeyOf({ caller, request }: Exchange, key: CacheKey, polic
 }
 
 /**
- * The kind of credentials for which a response is shared only if the backend allows it explicitly (its "consent").
- * `cookie` and `strict-authorization` occur only under `RequirePublic`.
+ * A kind of credentials in a request. The response to such a request is shared only with the backend's
+ * consent, such as `public`. `cookie` and `strict-authorization` occur only under `RequirePublic`.
  */
 export type Consent = 'authorization' | 'strict-authorization' | 'identity' | 'cookie';
 
@@ -42,10 +42,10 @@ export class Requester {
   readonly isIdentified: boolean;
   /** The only `Authorization` is a constant of the configuration, which names no user. */
   readonly hasGatewayCredential: boolean = false;
-  /** The client has sent an `Authorization` that the key does not account for. */
+  /** The client has sent an `Authorization` that is not part of the cache key. */
   readonly hasAuthorization: boolean = false;
   readonly #rules: RequesterRules;
-  /** Undefined once the cookies and the other headers have been read. A fresh hit does not need them. */
+  /** The request, until `readHeaders` has classified its headers. A fresh hit never needs that work. */
   #unread: Exchange | undefined;
   #credential: 'cookie' | 'authorization' | undefined = undefined;
   #header: string | undefined = undefined;

@@ -19,7 +19,7 @@ export function responseVersionOf(
     : version;
 }
 
-/** Whether a sibling has sent the response, and still runs its version. */
+/** Whether `version` belongs to a sibling that still runs it. */
 export function isOfSibling(siblings: readonly Sibling[], version: string): boolean {
   return siblings.some((sibling) => sibling.versions?.some((one) => qualify(sibling, one) === version));
 }

@@ -1,6 +1,9 @@
 import type { ResponseTerms, StoringTerms } from './verdicts.js';
 
-/** Only the decoders of stored records may call this: the gate made these terms before the record was written. */
+/**
+ * Marks decoded terms as approved by the gate, which created them before the record was written. Only the
+ * decoders of stored records may call this.
+ */
 export function restoredTerms(terms: ResponseTerms): StoringTerms {
   return terms as StoringTerms;
 }

@@ -109,9 +109,9 @@ export function permitHit(
 }
 
 /**
- * Whether a rollout has made the response stale. It may refer to files that no pod has any more, so it only replaces
- * errors. It is not revalidated either: a rollback has older dates, and an `ETag` may consist of a size and a fixed
- * build time.
+ * Whether a rollout has made the response stale. Such a response may refer to files that no pod has any more,
+ * so it is served only in place of an error. Its validators are not used either: a rollback has older dates,
+ * and an `ETag` may consist of a size and a fixed build time.
  */
 function isSuperseded({ plan }: Pick<ServingRequest, 'plan'>, response: Description): boolean {
   const versions = plan.upstream?.versions;
@@ -153,8 +153,8 @@ function isVersionGone({ upstream, siblings }: ServingRequest['plan'], version =
 }
 
 /**
- * Whether the result of this request's revalidation could be stored. If not, the request gets no stale response, and no
- * other request waits for its fetch.
+ * Whether the result of this request's revalidation could be stored. If not, the request is not served under
+ * `stale-while-revalidate`, and no other request waits for its fetch.
  */
 export function mayRefresh({ requester: { consent } }: Sender, response: Description): boolean {
   return consent === undefined || consentRefusal(parsed(response).directives, consent) === undefined;
@@ -191,7 +191,10 @@ export function permitOnError(
     : undefined;
 }
 
-/** Permits a response that the backend has just sent or confirmed for this same request. No other code may call it. */
+/**
+ * Permits a response that the backend has just sent or confirmed for this same request. It checks nothing, so
+ * never call it for another request's response.
+ */
 export function permitConfirmed(stored: StoredObject): ServePermit {
   return permit(stored, 'confirmed');
 }
@@ -215,8 +218,8 @@ export function suits(request: ServingRequest, response: Description): boolean {
 }
 
 /**
- * Whether a stored response may be revalidated for this request. A personal one may not, because two users can have
- * equal validators.
+ * Whether a stored response may be revalidated for this request. A response that may be personal is never
+ * revalidated, because the responses of two users can have equal validators.
  */
 export function mayValidate(request: ServingRequest, response: Description): boolean {
   const { terms } = response;
@@ -227,8 +230,8 @@ export function mayValidate(request: ServingRequest, response: Description): boo
 }
 
 /**
- * Whether a response without a lifetime is not meant for this request. It is only for anonymous requests that select
- * the same content.
+ * Whether a response without a lifetime is meant only for other requests. Such a response is for anonymous
+ * requests with the same `fragment` headers.
  */
 export function isForOthers({ requester }: Sender, { terms }: Description): boolean {
   return requester.isPersonal || (terms.fragment ?? 0) !== requester.fragment;
@@ -260,8 +263,8 @@ function admissionOf(
   if (requester.isIdentified && !isShared(parsed(response).directives)) return undefined;
   const policy = limitsOf(request, response, requester.consent);
   if (terms.isAnonymous) return admissionWithoutLifetime(request, response, policy, isForError);
-  // The response's own `stale-if-error` also applies to requests with credentials, as long as the policy would store
-  // the response.
+  // The response's own `stale-if-error` also applies to a request with credentials, as long as the current
+  // policy would store the response.
   const storing = isForError ? limitsOf(request, response, undefined) : policy;
   return !isNeverFresh(terms, storing) || allowsReuse(terms) ? policy : undefined;
 }
@@ -284,16 +287,17 @@ function admissionWithoutLifetime(
 }
 
 /**
- * Whether the response may replace an error. With the backend's own `stale-if-error`, another version of a whole page
- * may. A page fragment (negative hash) is only for requests for that fragment.
+ * Whether the response may replace an error for this request. A response that was fetched without `fragment`
+ * headers, or with the same ones, may. Another version of a whole page (positive hash) needs the backend's
+ * own `stale-if-error`. Another part of a page (negative hash) never may.
  */
 function mayReplaceError({ fragment = 0, staleIfErrorMs }: ResponseTerms, requester: Requester): boolean {
   return fragment === 0 || fragment === requester.fragment || (fragment > 0 && (staleIfErrorMs ?? 0) > 0);
 }
 
 /**
- * Whether a response without `public` may have been stored for credentials for which the current policy requires
- * `public`. Records of an earlier policy or release do not rule that out.
+ * Whether the response must be refused because it lacks `public`. The current policy may require `public` for
+ * cookies or `Authorization`, and an entry of an earlier policy or release may have been fetched with them.
  */
 function needsPublic(policy: CachePolicy, response: Description): boolean {
   const { isCookieless, isAnonymous, lacksAuthorization } = response.terms;

@@ -22,7 +22,7 @@ type DraftTerms = Writable<ResponseTerms>;
 export interface StoringRules extends FreshnessRules {
   /** Status → lifetime in ms. It applies whether or not the response specifies a lifetime itself. */
   readonly negativeTtls: ReadonlyMap<number, number>;
-  /** The same mapping from the policy itself, which takes precedence. */
+  /** The policy's own lifetimes in ms by status. They take precedence over `negativeTtls`. */
   readonly statusTtls?: Readonly<Record<string, number>>;
   readonly storesWithoutCookies?: boolean;
 }
@@ -164,15 +164,15 @@ export function isShared(directives: Directives): boolean {
 }
 
 /**
- * Returns why the response to a request with credentials may not be shared (RFC 9111 §3.5). After a login at the
- * gateway, `must-revalidate` does not allow sharing, because such backends do not send it for that purpose.
+ * Returns why the response to a request with credentials may not be shared (RFC 9111 §3.5). After a login at
+ * the gateway, `must-revalidate` does not allow sharing, because the backend does not mean it as consent.
  */
 export function consentRefusal(
   directives: Directives,
   consent: Consent | undefined,
 ): CacheReason | undefined {
   if (consent === undefined || directives.has('public')) return undefined;
-  // Next.js sends `s-maxage` for pages behind a login.
+  // Under `RequirePublic`, `s-maxage` is not enough, because Next.js sends it for pages behind a login.
   if (consent === 'cookie') return 'cookie';
   if (consent === 'strict-authorization') return 'authorization';
   return isShared(directives) || (consent === 'authorization' && directives.has('must-revalidate'))

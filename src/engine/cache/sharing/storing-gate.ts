@@ -88,7 +88,7 @@ export function permitStoring(
   if (!requester.hasAuthorization) terms.lacksAuthorization = true;
   if (version) terms.version = version;
   if (plan.scope.text) terms.scope = plan.scope.text;
-  // A response may have expired in a cache behind the gateway.
+  // The response may be stale on arrival, for example if it comes from an upstream cache.
   const isFresh = !isNeverFresh(terms, plan.policy) && priorAge(response, requestedAtMs) < terms.lifetimeMs;
   return (isFresh ? terms : termsWithoutLifetime(request, response, terms)) as StoringTerms | CacheReason;
 }
@@ -138,7 +138,10 @@ function displacesAsset(
   return usabilityOf(index, { nowMs: receivedAtMs, request: NO_TERMS, policy: plan.policy }) === 'fresh';
 }
 
-/** Predicts the terms for an anonymous request without filters and snippets. The result cannot be stored. */
+/**
+ * Predicts the terms for an anonymous request without filters and snippets. The result is no permission to
+ * store.
+ */
 export function predictTerms(response: ArrivedResponse, rules: StoringRules): ReturnType<typeof assess> {
   return assess(response, undefined, rules);
 }
@@ -171,7 +174,9 @@ export interface Recipient {
   readonly isAuthenticated: boolean;
   /** The only credential is a constant of the configuration, which names no user. */
   readonly hasGatewayCredential: boolean;
-  /** The request has cookies under `RequirePublic`, so it may be that of a user whom only the backend knows. */
+  /**
+   * The request has cookies under `RequirePublic`, so it may come from a user with a session at the backend.
+   */
   readonly hasCookies: boolean;
   /** The cache policy stores responses without their cookies. */
   readonly ignoresSetCookie: boolean;

@@ -24,7 +24,7 @@ export interface Tenant {
 interface KeyParts {
   readonly callerKey: string;
   readonly hidden: string;
-  /** The headers that are always in the key, if all authenticated callers share the data. */
+  /** Set if all authenticated callers share the data: the headers that are then always in the key. */
   readonly shared: readonly string[] | undefined;
 }
 
@@ -58,7 +58,10 @@ export class Tenants {
   readonly #headers: readonly string[];
   /** Used instead of `#headers` if all authenticated callers share the data. */
   readonly #sharedHeaders: readonly string[] | undefined;
-  /** The policy gives these headers one value, and its header operations are part of every key. */
+  /**
+   * The headers that the policy sets or removes. Their values need no place in the key, because the policy's
+   * header operations are already part of it.
+   */
   readonly #constantHeaders: readonly string[];
   readonly #isIgnored: NameTest;
   /**

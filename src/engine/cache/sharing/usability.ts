@@ -50,8 +50,8 @@ export function allowsReuse(terms: ResponseTerms): boolean {
 }
 
 /**
- * How long after its arrival a response may be served without an error, whatever the backend or the client allows. Next.js
- * sends a `stale-while-revalidate` of a year.
+ * How long after its arrival a response may be served, except in place of an error. The limit overrides the
+ * backend and the client, because Next.js sends a `stale-while-revalidate` of a year.
  */
 export function longestUseMs({ maxTtlMs = Infinity, staleWhileRevalidateMs = 0 }: StalePolicy): number {
   return maxTtlMs + staleWhileRevalidateMs;

@@ -29,15 +29,19 @@ export interface ResponseTerms {
   readonly withheld: readonly string[];
   /** The response has no lifetime, and was fetched for an anonymous request. */
   readonly isAnonymous: boolean;
-  /** With `isAnonymous`: `Requester.fragment` of that request, unless it is 0. */
+  /**
+   * Only with `isAnonymous`: the `Requester.fragment` of the request that fetched it. Absent if that is 0.
+   */
   readonly fragment?: number;
   /** The lifetime is known to be the backend's own, so most policies need not compute it again. */
   readonly isDeclared?: true;
   /** The response is known to have been fetched without cookies that make a request personal. */
   readonly isCookieless: boolean;
-  /** The response is known to have been fetched without `Requester.hasAuthorization`. */
+  /** The response is known to have been fetched without a client's `Authorization` outside the cache key. */
   readonly lacksAuthorization?: true;
-  /** The settings that decided whose responses were stored: see `storingScopeOf`. */
+  /**
+   * The policy settings under which the response was stored, such as its bypass rules. See `storingScopeOf`.
+   */
   readonly scope?: string;
   /** The version of the application that sent the body, if the policy follows rollouts and the version is known. */
   readonly version?: string;
@@ -69,8 +73,8 @@ export interface Permit<Stored> extends Verdict {
 }
 
 /**
- * The permission to use the series of one tenant: those that are stored, being fetched, or remembered as a whole response.
- * No key of a series can be computed without it.
+ * The permission to use the time series of one tenant: stored data, running fetches, and remembered whole
+ * responses. A series key cannot be computed without this permit.
  */
 export interface QueryPermit extends Verdict {
   readonly tenant: Tenant;

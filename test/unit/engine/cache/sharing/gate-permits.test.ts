@@ -222,7 +222,7 @@ describe('the permission to serve', () => {
   }
   const ALL = ['candidate', 'fresh', 'collapsed', 'stale-if-error'];
 
-  it('is given to a user only for a public response', () => {
+  it('is given to an authenticated user only for a public response', () => {
     expect(groundsOf(objectOf(headersOf(FRESH)), { requester: USER })).to.deep.equal([]);
     expect(groundsOf(objectOf(headersOf(`public, ${FRESH}`)), { requester: USER })).to.deep.equal(ALL);
   });
@@ -231,7 +231,7 @@ describe('the permission to serve', () => {
     expect(groundsOf(objectOf(headersOf(FRESH)), { requester: BEARER })).to.deep.equal(ALL);
   });
 
-  it('is given under RequirePublic for an s-maxage entry of an earlier release only if Authorization bypasses', () => {
+  it('is given under RequirePublic for an s-maxage entry of an earlier release only if Authorization bypasses the cache', () => {
     const fields = headersOf('s-maxage=60');
     const terms = { ...termsOf(fields, { requester: ANONYMOUS }) };
     delete terms.lacksAuthorization;
@@ -249,7 +249,7 @@ describe('the permission to serve', () => {
     [{ bypassCookies: ['*'], bypassExceptCookies: ['sid'] }, false],
   ];
   for (const [policy, isStrict] of cookiePolicies)
-    it(`is given ${isStrict ? 'only with' : 'without'} public for the response to a cookie under ${JSON.stringify(policy)}`, () => {
+    it(`for a response to a request with cookies ${isStrict ? 'needs' : 'does not need'} public under ${JSON.stringify(policy)}`, () => {
       const groundsAfter = (requester: Requester, fields: FieldList) =>
         groundsOf(objectOf(fields, { terms: termsOf(fields, { requester }) }), under(policy));
       expect(groundsAfter(COOKIE, headersOf(FRESH))).to.deep.equal(isStrict ? [] : ALL);
@@ -264,7 +264,7 @@ describe('the permission to serve', () => {
     [200, under({ maxTtlMs: 10 }, { overrideTtlMs: 30_000 })],
   ] as const;
   for (const [status, changes] of shorterLifetimes)
-    it(`ends for a stored ${status} with the shorter lifetime of ${JSON.stringify(changes.plan.rules)}`, () => {
+    it(`ends for a stored ${status} when the shorter lifetime of the current rules ends: ${JSON.stringify(changes.plan.rules)}`, () => {
       const [request, stored] = [requestOf(changes), objectOf(headersOf(FRESH), { status })];
       const grounds = [9, 11].map((nowMs) => servingGate.permitHit(request, stored, nowMs)?.grounds);
       expect(grounds).to.deep.equal(['fresh', undefined]);
@@ -331,7 +331,7 @@ describe('the permission to serve', () => {
     [['old', 'new'], 404, FRESH, false],
   ] as const;
   for (const [versions, status, control, isCurrent] of rollouts)
-    it(`is given ${isCurrent ? 'always' : 'only on errors'} for an old ${status} with "${control}" among the versions ${versions.join()}`, () => {
+    it(`is given ${isCurrent ? 'always' : 'only on errors'} for a ${status} of the version "old" with "${control}" while the running versions are ${versions.join()}`, () => {
       const terms = { ...objectOf(headersOf(control)).response.terms, version: 'old' };
       const plan = { policy: CACHING_POLICY, rules: RULES, scope: SCOPE, upstream: { versions } };
       expect(groundsOf(objectOf(headersOf(control), { status, terms }), { plan })).to.deep.equal(
@@ -376,7 +376,7 @@ describe('after a rollout', () => {
     expect(['new', 'old', undefined].map(isValidated)).to.deep.equal([true, false, false]);
   });
 
-  it('a reload replaces every immutable asset but those of the old version', () => {
+  it("a client's reload refetches an immutable asset, unless its version no longer runs", () => {
     const reload = requestOf({ plan, terms: { ...NO_TERMS, noCache: true } });
     const isKept = (version?: string) =>
       servingGate.permitHit(reload, sentBy(version, IMMUTABLE), 1) !== undefined;

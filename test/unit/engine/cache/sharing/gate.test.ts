@@ -28,7 +28,7 @@ describe('a response that was never fresh', () => {
     });
 
   for (const headers of [{ cookie: 'sid=ann' }, { 'x-api-key': 'ann' }, { 'private-token': 'ann' }])
-    it(`is not served by the stale settings if its request had ${Object.keys(headers).join()}`, () => {
+    it(`is not served under the policy's stale settings if it was fetched with ${Object.keys(headers).join()}`, () => {
       const harness = new CacheHarness({ policy: STALE_SETTINGS });
       harness.sendRequest({ headers }, ETAG_ONLY);
       harness.pass(10);
@@ -84,7 +84,7 @@ describe('stale-while-revalidate', () => {
     });
 
   for (const status of [400, 401, 402, 403, 404])
-    it(`ends when the page gets a ${status}`, () => {
+    it(`ends when the revalidation gets a ${status}`, () => {
       const harness = new CacheHarness();
       harness.sendRequest({}, page('max-age=1, stale-while-revalidate=600'));
       harness.pass(2_000);
@@ -222,7 +222,7 @@ describe('a 304', () => {
     ['withholds a header', { 'cache-control': 'private="x-user", max-age=60' }],
     ['adds a header to Vary', { vary: 'cookie' }],
   ] as const)
-    it(`that ${name} gives its headers to its own client alone`, () => {
+    it(`that ${name} has its headers sent only to the client that revalidated`, () => {
       const harness = new CacheHarness();
       harness.sendRequest({}, page('max-age=60'));
       harness.pass(61_000);
@@ -257,7 +257,7 @@ describe('request collapsing', () => {
     expect(harness.pending.length).to.equal(2);
   });
 
-  it('of authorized requests begins once the backend has shared a response to one', () => {
+  it('of requests with Authorization begins once the backend has sent a public response to such a request', () => {
     const harness = new CacheHarness();
     const sendTwo = (target: string) =>
       ['a', 'b'].map((user) => harness.send({ target, headers: { authorization: `Bearer ${user}` } }));
@@ -287,7 +287,7 @@ describe('an error that concerns one request', () => {
     expect(harness.sendRequest({}, { status: 503 }).body).to.equal('old');
   });
 
-  it('does not prolong the backoff if the client of the retry leaves', () => {
+  it('does not prolong the backoff if the retrying client disconnects', () => {
     const harness = new CacheHarness();
     harness.sendRequest({}, page(RESERVE, 'old'));
     harness.pass(2_000);
@@ -372,7 +372,7 @@ describe('an analytics cookie', () => {
     { keyCookies: ['sid'], cookiesRequirePublic: true },
     { bypassCookies: ['*'], bypassExceptCookies: ['consent'] },
   ])
-    it(`is personal if its value could hide another cookie, under ${JSON.stringify(policy)}`, () => {
+    it(`makes the request personal if its value could hide another cookie, under ${JSON.stringify(policy)}`, () => {
       const shared = [...hiding, ...usual].filter((value) => {
         const harness = new CacheHarness({ policy });
         harness.sendRequest(

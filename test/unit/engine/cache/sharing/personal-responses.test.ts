@@ -136,7 +136,7 @@ for (const age of [{ age: '100' }, { date: new Date(START - 100_000).toUTCString
       }
     });
 
-    it('is served by the stale settings only if an anonymous client has fetched it', () => {
+    it("is served under the policy's stale settings only if an anonymous client has fetched it", () => {
       const served = [ANN, {}].map((first) => {
         const harness = new CacheHarness({ policy: { staleWhileRevalidateMs: 600_000 } });
         harness.sendRequest(first, aged);
@@ -163,7 +163,7 @@ describe('a response without a lifetime', () => {
       expect(harness.sendRequest({ headers }, { status: 503 }).body).to.equal('all');
     });
 
-  it('replaces an error for a request with Authorization only by its own directive', () => {
+  it('replaces an error for a request with Authorization only if it has its own stale-if-error', () => {
     const statuses = ['', 'stale-if-error=60'].map((control) => {
       const harness = new CacheHarness({ policy });
       harness.sendRequest({}, { headers: { etag: '"1"', 'cache-control': control } });
@@ -240,7 +240,7 @@ describe('a response without a lifetime', () => {
     ['max-age=60', 0],
     ['max-age=60, no-cache="set-cookie", no-cache', 60_000],
   ] as const)
-    it(`includes "${control}" under a maxTTL of ${maxTtlMs} ms`, () => {
+    it(`is not served for max-stale if it has "${control}" under a maxTTL of ${maxTtlMs} ms`, () => {
       const harness = new CacheHarness({ policy: { maxTtlMs } });
       for (const first of [ANN, {}]) {
         harness.sendRequest(first, { headers: { etag: '"1"', 'cache-control': control } });
@@ -275,7 +275,7 @@ describe('a request with Authorization', () => {
       expect(harness.reply({ status: 503 }).exchange.status).to.equal(status);
     });
 
-  it('does not wait for another after a browser has stored an asset', () => {
+  it('is not collapsed just because a request with cookies has stored a public asset', () => {
     const harness = new CacheHarness({ policy: { cookiesRequirePublic: true } });
     harness.sendRequest({ ...ANN, target: '/asset' }, { headers: { 'cache-control': 'public, max-age=60' } });
     for (const _ of [1, 2]) harness.send(bearer);
@@ -297,7 +297,7 @@ describe('a request with Authorization', () => {
 });
 
 describe("requests with the gateway's constant Authorization", () => {
-  it('wait for each other only after the backend has shared a response', () => {
+  it('are collapsed only after the backend has sent a public response', () => {
     const fetches = ['max-age=60', 'public, max-age=60'].map((control) => {
       const harness = new CacheHarness();
       const backend = { ...backendOf(), constantHeaders: [{ name: 'Authorization', value: 'a' }] };
@@ -403,7 +403,7 @@ describe('requests with cookies under RequirePublic', () => {
     [2_000, {}, 8_000],
     [0, { collapseWaitMs: 5_000 }, 1_000],
   ] as const)
-    it(`wait ${waitMs} ms under ${JSON.stringify(policy)} where a similar URL was public after ${tookMs} ms`, () => {
+    it(`wait ${waitMs} ms for another request's fetch under ${JSON.stringify(policy)} if a similar URL returned public after ${tookMs} ms`, () => {
       const harness = new CacheHarness({ policy: { cookiesRequirePublic: true, ...policy } });
       harness.send({ ...ANN, target: '/api/products' });
       harness.pass(tookMs);
@@ -439,7 +439,7 @@ describe('maxTTL', () => {
     ['max-age=3600, stale-while-revalidate=3600', {}, 0],
     ['max-age=3600', { 'cache-control': 'max-stale' }, 0],
   ] as const)
-    it(`ends the use of "${control}" for ${JSON.stringify(request)}, after a whileRevalidate of ${staleWhileRevalidateMs} ms`, () => {
+    it(`stops serving "${control}" to a request with ${JSON.stringify(request)} once it and a whileRevalidate of ${staleWhileRevalidateMs} ms have passed`, () => {
       const isServedAfter = (ms: number): boolean => {
         const harness = new CacheHarness({ policy: { maxTtlMs: 300_000, staleWhileRevalidateMs } });
         harness.sendRequest({}, { headers: { 'cache-control': control } });
@@ -461,7 +461,7 @@ describe('maxTTL', () => {
     [31_536_000, 300_000],
     [3_610, 10_000],
   ] as const)
-    it(`counts from the arrival, within a max-age of ${maxAge} that counts from the origin`, () => {
+    it(`counts from the arrival of the response, whereas a max-age of ${maxAge} includes its Age`, () => {
       const harness = new CacheHarness({ policy: { maxTtlMs: 300_000 } });
       harness.sendRequest({}, { headers: { 'cache-control': `max-age=${maxAge}`, age: '3600' } });
       harness.pass(freshMs - 1);

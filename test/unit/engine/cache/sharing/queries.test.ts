@@ -108,7 +108,7 @@ describe('the gate, for time-series queries', () => {
     expect(resultOf(['vary', 'X-User'], { steps: signIn('ann') })).to.deep.equal(['vary', 'X-User']);
   });
 
-  it("obeys a filter's bypass and refusal", () => {
+  it('obeys a filter that bypasses the cache or forbids storing', () => {
     expect(keyOf({}, { steps: (exchange) => (directivesOf(exchange).bypass = 'filter') })).to.equal('filter');
     expect(resultOf([], { steps: (exchange) => (directivesOf(exchange).refusal = 'set-cookie') })).to.equal(
       'set-cookie',

@@ -104,7 +104,7 @@ describe('a requester', () => {
     ),
   ];
   for (const [index, [policy, caller, headers, header, consent]] of cases.entries())
-    it(`is ${header ? `personal by ${header}` : 'anonymous'} (case ${index})`, () => {
+    it(`is ${header ? `personal because of ${header}` : 'anonymous'} (case ${index})`, () => {
       const requester = new Requester(
         requestBy(caller, headers),
         new RequesterRules({ ...CACHING_POLICY, ...policy }),
@@ -167,7 +167,7 @@ describe('a requester', () => {
     [{ cookiesRequirePublic: true, bypassExceptCookies: ['trickster-oidc-*'] }, false],
   ];
   for (const [settings, bypasses, consent] of loginCookieCases)
-    it(`with the gateway's login cookie follows ${JSON.stringify(settings)}`, () => {
+    it(`with the gateway's login cookie bypasses the cache or needs public only as the policy says: ${JSON.stringify(settings)}`, () => {
       const policy = { ...SHARED, ...settings };
       const exchange = requestBy(ANN, { cookie: 'trickster-oidc-1234abcd-0=a' });
       stripSessionCookies(exchange.request);
@@ -175,14 +175,14 @@ describe('a requester', () => {
       expect(new Requester(exchange, new RequesterRules(policy)).consent).to.equal(consent);
     });
 
-  it('gets no `Shared` entry under RequirePublic that a login cookie may have stored under `*`', () => {
+  it('under RequirePublic gets no `Shared` entry from an earlier policy whose cookie bypass `*` let login cookies through', () => {
     const recorded = storingScopeOf({ ...SHARED, bypassCookies: ['*'] });
     const isKept = (policy: CachePolicy) =>
       includesScope({ ...policy, cookiesRequirePublic: true }, recorded);
     expect([SHARED, PER_USER].map(isKept)).to.deep.equal([false, true]);
   });
 
-  it("is not made anonymous by a constant that replaces its Authorization, or by another header's constant", () => {
+  it("stays personal if a constant replaces its Authorization, or if another header has the constant's value", () => {
     const rules = new RequesterRules(CACHING_POLICY, [{ name: 'Authorization', value: 'gateway' }]);
     const headerOf = (headers: Record<string, string>) => {
       const exchange = requestBy(undefined, headers);

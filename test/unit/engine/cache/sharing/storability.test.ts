@@ -325,7 +325,7 @@ describe('the usability of a stored response', () => {
     expect(usabilityOf(stored('max-age=60'), context(10_000, '', 10_000))).to.equal('validate');
   });
 
-  it('includes replacing errors, as far as RFC 5861 allows', () => {
+  it('allows serving it in place of an error, within the limits of RFC 5861', () => {
     const stands = (response: string, afterMs: number, request = ''): boolean =>
       standsInForError(stored(response), context(afterMs, request));
     expect(stands('max-age=1, stale-if-error=60', 61_000)).to.equal(true);

@@ -109,7 +109,7 @@ describe('the part of the cache key that identifies a rule', () => {
     expect(ownerOf([match('/a', TENANT)])).not.to.equal(ownerOf([match('/a')]));
   });
 
-  it('equals that of 0.7.0, or falls back to it in lookups', () => {
+  it('keeps the stored format of 0.7.0, either as the key or as a fallback for lookups', () => {
     expect([
       ownerOf([match('/a')]),
       ownerOf([match('/a', GET)], { bypassCookies: ['*'], storesWithoutCookies: true }, previousOwnerOf),
