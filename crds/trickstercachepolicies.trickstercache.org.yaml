@@ -712,7 +712,7 @@ spec:
                   type: string
                 sticky:
                   description: The sticky session mode, which keeps a client on one endpoint. For compatibility; prefer
-                    sessionPersistence of the rule.
+                    sessionPersistence of an XBackend.
                   type: string
                   enum:
                     - cookie

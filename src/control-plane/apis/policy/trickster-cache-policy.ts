@@ -121,7 +121,7 @@ export const cachePolicySettings = {
   ),
   sticky: choice(
     ['cookie', 'header', 'table', 'none'],
-    'The sticky session mode, which keeps a client on one endpoint. For compatibility; prefer sessionPersistence of the rule.',
+    'The sticky session mode, which keeps a client on one endpoint. For compatibility; prefer sessionPersistence of an XBackend.',
   ),
   stickyKey: name('The cookie or header name, or the key of the table.'),
   stickyTTL: tricksterDuration('The maximum lifetime of a session, at least 1s.'),
