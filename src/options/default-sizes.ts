@@ -31,8 +31,8 @@ export function defaultBudgetBytes({ memoryBytes }: ProcessLimits): number {
  */
 export const MIN_INSPECTORS = 5;
 /**
- * The container memory that allows one inspector. Each uses 30 to 50 MiB, from the eighth of the memory that
- * is otherwise left for garbage.
+ * By default, one inspector is allowed per 200 MiB of container memory. Each uses 30 to 50 MiB, taken from the
+ * memory that the workers, the cache and the body budget leave free.
  */
 const MEMORY_PER_INSPECTOR = 200 * MIB;
 

@@ -49,7 +49,8 @@ function isSuperseded(key: string, value: string, annotations: Readonly<Record<s
 export function hasEvent(key: string, value: string, supportsNginx: boolean): boolean {
   const effect = effectOfAnnotation(key, value);
   if (!controllerOfAnnotation(key) || effect === 'irrelevant') return false;
-  // Charts often have the annotations of several controllers, and ingress-nginx has ignored the others too.
+  // With ingress-nginx support, only access restrictions and the old nginx prefix get an Event. Charts often carry
+  // other controllers' annotations, which ingress-nginx ignores too.
   return effect === 'guard' || !supportsNginx || key.startsWith(OLD_NGINX_PREFIX);
 }
 

@@ -52,7 +52,7 @@ function queryBypassOf(exchange: Exchange, rules: Bypass | undefined): CacheReas
   return isRefresh || snippetKey !== '' || snippet?.hasConditions === true ? 'snippet' : undefined;
 }
 
-/** Permits sharing the backend's response to a query, or returns why it is only for its own client. */
+/** Permits sharing the backend's response to a query, or returns why only the requesting client may get it. */
 export function permitResult(
   query: { readonly permit: QueryPermit; readonly plan: QueryPlan },
   fetch: Exchange,
@@ -69,7 +69,8 @@ export function permitResult(
   plan.responseOperations?.apply(changed);
   const withheld = assessResult({ status, fields: changed });
   if (typeof withheld === 'string') return withheld;
-  // Series have no variants, so the key must already hold each selecting header. The cache handles codings itself.
+  // Series have no variants, so each header in `Vary` must already be in the key. `Accept-Encoding` is exempt,
+  // because the cache handles content codings itself.
   const isKeyed = (name: string): boolean => name === 'accept-encoding' || tenant.covers(name);
   if (plan.policy.vary !== 'ignore' && !varyNamesOf(changed.getAll('vary')).every(isKeyed))
     return 'series-vary';
@@ -78,7 +79,10 @@ export function permitResult(
   return { fields: shared } as SharedResult;
 }
 
-/** Restores the permission to share a stored result. The `StoringTerms` argument proves that the gate had given it. */
+/**
+ * Restores the permission to share a stored result. The `StoringTerms` argument proves that the gate has approved
+ * the result.
+ */
 export function storedResult(_terms: StoringTerms, fields: string[]): SharedResult {
   return { fields: new FieldList(fields) } as SharedResult;
 }

@@ -16,8 +16,8 @@ export function privateKeyOf({ caller, request }: Exchange, key: CacheKey, polic
   if (!caller || !hasOwnKey(caller, policy)) return key;
   if (policy.keyAuthenticated === 'shared') return cacheKeyOf(`${key.text}u`);
   const { principal, identity, credentialHeader } = caller;
-  // An `Authorization` that only the backend checks is part of the key, because several users may share the gateway's
-  // login of one device.
+  // An `Authorization` that only the backend checks is part of the key. The gateway may have authenticated a
+  // device, which several users share.
   const unchecked =
     credentialHeader === 'authorization'
       ? []
@@ -33,14 +33,14 @@ export function privateKeyOf({ caller, request }: Exchange, key: CacheKey, polic
 export type Consent = 'authorization' | 'strict-authorization' | 'identity' | 'cookie';
 
 /**
- * Classifies the sender by the request as it was received and as it is forwarded. Create it after `strip` has been
- * applied.
+ * Classifies a request by its forwarded headers, and by those that steps have removed. Create it after the policy's
+ * `strip` settings have been applied.
  */
 export class Requester {
   /** If set, the response needs the backend's consent to be shared, and the policy cannot extend its lifetime. */
   readonly consent: Consent | undefined;
   readonly isIdentified: boolean;
-  /** The only `Authorization` is a constant of the configuration, which names no user. */
+  /** The only `Authorization` is a fixed value that a filter or the policy sets, so it identifies no user. */
   readonly hasGatewayCredential: boolean = false;
   /** The client has sent an `Authorization` that is not part of the cache key. */
   readonly hasAuthorization: boolean = false;
@@ -71,7 +71,10 @@ export class Requester {
     return this.header !== undefined;
   }
 
-  /** The header that certainly identifies a user. `authorization` also stands for a login at the gateway. */
+  /**
+   * The kind of credential in the request. It is `authorization` after a login at the gateway too, even without
+   * that header, unless the user has a separate cache key (`PerUser`).
+   */
   get credential(): 'cookie' | 'authorization' | undefined {
     this.readHeaders();
     return this.#credential;

@@ -37,7 +37,7 @@ import type { Grounds, Permit, ResponseTerms } from './verdicts.js';
 
 export type ServePermit = Permit<StoredObject>;
 
-/** Returns why the policy, a snippet or a filter keeps a request from the cache altogether. */
+/** Returns why the policy, a snippet or a filter makes the request bypass the cache. */
 export function bypassOf(
   { request, cacheDirectives }: Pick<Exchange, 'request' | 'cacheDirectives'>,
   rules: Bypass | undefined,
@@ -117,7 +117,7 @@ function isSuperseded({ plan }: Pick<ServingRequest, 'plan'>, response: Descript
   const versions = plan.upstream?.versions;
   if (versions === undefined) return false;
   const { status, terms } = response;
-  // Another version may have the file.
+  // While several versions run, a stored 404 is not used, because another version may have the file.
   if (status === 404 && versions.length + (plan.siblings?.length ?? 0) > 1) return true;
   return isVersionGone(plan, terms.version) && !isAsset(response);
 }
@@ -218,8 +218,10 @@ export function suits(request: ServingRequest, response: Description): boolean {
 }
 
 /**
- * Whether a stored response may be revalidated for this request. A response that may be personal is never
- * revalidated, because the responses of two users can have equal validators.
+ * Whether a stored response may be revalidated for this request. A response without a lifetime is revalidated only
+ * for anonymous requests with the same `fragment` headers, because two users' responses can have equal validators.
+ * Under `key.authenticated: PerUser`, the login does not count as personal, because each user has a separate key.
+ * Any other response needs a lifetime under this request's limits.
  */
 export function mayValidate(request: ServingRequest, response: Description): boolean {
   const { terms } = response;
@@ -230,8 +232,8 @@ export function mayValidate(request: ServingRequest, response: Description): boo
 }
 
 /**
- * Whether a response without a lifetime is meant only for other requests. Such a response is for anonymous
- * requests with the same `fragment` headers.
+ * Whether a response without a lifetime does not fit this request: the request is personal, or its `fragment`
+ * headers differ from those of the request that fetched the response.
  */
 export function isForOthers({ requester }: Sender, { terms }: Description): boolean {
   return requester.isPersonal || (terms.fragment ?? 0) !== requester.fragment;
@@ -270,8 +272,8 @@ function admissionOf(
 }
 
 /**
- * A request that is personal, or selects other content, may get the response only in place of an error or under the
- * backend's `stale-while-revalidate`.
+ * Like `admissionOf`, for a response without a lifetime. A request that is personal, or has other `fragment`
+ * headers, may get the response only in place of an error or under the backend's `stale-while-revalidate`.
  */
 function admissionWithoutLifetime(
   request: Sender,
@@ -287,9 +289,9 @@ function admissionWithoutLifetime(
 }
 
 /**
- * Whether the response may replace an error for this request. A response that was fetched without `fragment`
- * headers, or with the same ones, may. Another version of a whole page (positive hash) needs the backend's
- * own `stale-if-error`. Another part of a page (negative hash) never may.
+ * Whether a response without a lifetime may replace an error for this request. That is allowed if the response was
+ * fetched without `fragment` headers, or with the same ones. Another version of a whole page (positive hash) needs
+ * the backend's own `stale-if-error`. Another part of a page (negative hash) is never used.
  */
 function mayReplaceError({ fragment = 0, staleIfErrorMs }: ResponseTerms, requester: Requester): boolean {
   return fragment === 0 || fragment === requester.fragment || (fragment > 0 && (staleIfErrorMs ?? 0) > 0);
@@ -303,7 +305,8 @@ function needsPublic(policy: CachePolicy, response: Description): boolean {
   const { isCookieless, isAnonymous, lacksAuthorization } = response.terms;
   if (!isCookieless && excludesCookies(policy)) return !parsed(response).directives.has('public');
   if (!policy.cookiesRequirePublic || lacksAuthorization || isAnonymous) return false;
-  // The response is in the policy's scope, so it was stored with this bypass too.
+  // Requests with `Authorization` bypass the cache. The scope check has shown that they also did when the response
+  // was stored.
   if (policy.bypassHeaders?.includes('authorization')) return false;
   const { directives } = parsed(response);
   return !directives.has('public') && consentRefusal(directives, 'authorization') === undefined;

@@ -16,7 +16,10 @@ import type { ResponseTerms } from './verdicts.js';
 
 export type SentResponse = Pick<ArrivedResponse, 'status' | 'fields'>;
 
-/** The gate adds the facts about the request to this object in place, because copying it would slow down every miss. */
+/**
+ * `permitStoring` adds the facts about the request to these terms in place, because a copy would slow down every
+ * miss.
+ */
 type DraftTerms = Writable<ResponseTerms>;
 
 export interface StoringRules extends FreshnessRules {
@@ -180,7 +183,7 @@ export function consentRefusal(
     : 'authorization';
 }
 
-/** The headers that only the requesting client gets. */
+/** The response headers that are not stored. Only the client whose request fetched the response gets them. */
 function withheldBy(
   directives: Directives,
   { storesWithoutCookies }: Pick<StoringRules, 'storesWithoutCookies'>,

@@ -45,7 +45,8 @@ interface OfferedResponse extends ArrivedResponse {
 }
 
 /**
- * These reasons for not storing a response lie in the request, so responses to other requests may still be storable.
+ * The reasons for not storing a response that depend on the request. Responses to other requests may still be
+ * storable.
  */
 const REQUEST_REASONS: ReadonlySet<CacheReason> = new Set([
   'authorization',
@@ -104,15 +105,17 @@ function lacksSharingDirective({ hasGatewayCredential }: Requester, { fields }: 
 }
 
 /**
- * Decides about a response that is stale on arrival. It is normally stored only for anonymous requests: frameworks send
- * personal responses with a validator and without `private`, and the validators of two users can be equal.
+ * Decides whether to store a response that is stale on arrival. It is normally stored only for anonymous requests:
+ * frameworks send personal responses with a validator and without `private`, and the validators of two users can be
+ * equal.
  */
 function termsWithoutLifetime(
   { requester, store, key }: StoringRequest,
   { status, fields }: ArrivedResponse,
   terms: ResponseTerms,
 ): ResponseTerms | CacheReason {
-  // Express gives every error and redirect an ETag. The policy's `stale` settings would serve them to others.
+  // Express gives every error and redirect an ETag. If they were stored, the policy's `stale` settings would serve
+  // them to other clients.
   if (!takesDefaultLifetime(status) && !allowsReuse(terms))
     return status >= 400 ? 'no-lifetime' : 'temporary-status';
   if (requester.isPersonal) return allowsReuse(terms) ? terms : 'personal';
@@ -172,11 +175,9 @@ export function restrictionOf(directives: Directives): CacheReason | undefined {
 /** The facts about a request that decide, with the response headers, whether its response is private. */
 export interface Recipient {
   readonly isAuthenticated: boolean;
-  /** The only credential is a constant of the configuration, which names no user. */
+  /** The only credential is a fixed `Authorization` that a filter or the policy sets, so it identifies no user. */
   readonly hasGatewayCredential: boolean;
-  /**
-   * The request has cookies under `RequirePublic`, so it may come from a user with a session at the backend.
-   */
+  /** The policy sets `RequirePublic`, and the request has cookies, which may identify a session at the backend. */
   readonly hasCookies: boolean;
   /** The cache policy stores responses without their cookies. */
   readonly ignoresSetCookie: boolean;

@@ -24,7 +24,10 @@ export interface Tenant {
 interface KeyParts {
   readonly callerKey: string;
   readonly hidden: string;
-  /** Set if all authenticated callers share the data: the headers that are then always in the key. */
+  /**
+   * Under `key.authenticated: Shared`, the headers that are always in the key. Undefined if this caller does not
+   * use the shared key.
+   */
   readonly shared: readonly string[] | undefined;
 }
 
@@ -105,8 +108,8 @@ export class Tenants {
   }
 
   /**
-   * Whether the caller shares data with all authenticated callers. A caller with an `Authorization` that only the
-   * backend checks does not.
+   * Whether the caller uses the one key of all authenticated callers. False if the request has an `Authorization`
+   * that only the backend checks.
    */
   #isShared(exchange: Exchange): boolean {
     const { caller, backend } = exchange;
@@ -149,7 +152,8 @@ export class Tenants {
   }
 
   /**
-   * The principal is omitted if the credentials or user name are already in the key, which keeps stored series usable.
+   * Whether the key needs the principal. It does not if the credentials or the user name are already in the key.
+   * Adding the principal there would change the keys of stored series.
    */
   #needsPrincipal(
     { principal = '', credentialHeader = '', user, identity }: Caller,

@@ -33,7 +33,10 @@ export interface ResponseTerms {
    * Only with `isAnonymous`: the `Requester.fragment` of the request that fetched it. Absent if that is 0.
    */
   readonly fragment?: number;
-  /** The lifetime is known to be the backend's own, so most policies need not compute it again. */
+  /**
+   * The lifetime comes from the backend's headers. It is not computed again on a hit, unless the policy overrides
+   * lifetimes.
+   */
   readonly isDeclared?: true;
   /** The response is known to have been fetched without cookies that make a request personal. */
   readonly isCookieless: boolean;

@@ -115,7 +115,10 @@ function compileGuarded(rule: Rule, slots: ControlSlots, services: FilterService
   };
 }
 
-/** This is a separate function, because closures in `compileGuarded` would keep all its intermediate results alive. */
+/**
+ * This is a separate function to save memory: closures created in `compileGuarded` would keep all its local
+ * variables alive.
+ */
 function guardsOf(controls: readonly RuleControl[], authenticators: readonly ControlSlot[]): RuleGuards {
   const names = toExactLength(controls.filter(restricts).map(({ key }) => key));
   if (authenticators.length === 0) return { names, isCredentialHeader: never, isIdentityHeader: never };

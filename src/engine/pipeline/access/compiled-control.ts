@@ -26,7 +26,10 @@ export interface CompiledControl {
   readonly keyHeaders?: readonly string[];
   /** Like `admit`, but a rate limit takes its keys from `request`, an earlier snapshot of the request. */
   admitBy?(exchange: PipelineExchange, request: Snapshot): StepOutcome;
-  /** Edits the request as a rewrite's `admit` would. It never responds, and has no other effect. */
+  /**
+   * Only for rewrites: makes the same edits as `admit`, without responding or any other effect. Used to predict the
+   * request that ExternalAuth gets in an early or repeated call.
+   */
   edit?(exchange: PipelineExchange): void;
   /** The headers that a rewrite changes. Undefined if they are unknown, or if the rewrite changes more than headers. */
   readonly editedHeaders?: readonly string[] | undefined;
@@ -47,8 +50,8 @@ export interface CompiledControl {
   /** Allows the request, responds to it, or suspends it until an external check completes. */
   admit(exchange: PipelineExchange): StepOutcome;
   /**
-   * The verdict of `admit` for a TCP or TLS connection or a UDP session. Undefined if it cannot be
-   * determined.
+   * Whether the control allows a TCP or TLS connection or a UDP session from this address. Undefined if that cannot
+   * be determined.
    */
   allowsAddress?(address: string): boolean | undefined;
   /**

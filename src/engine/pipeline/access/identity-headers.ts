@@ -34,8 +34,9 @@ export interface IdentitySource {
 }
 
 /**
- * Identity headers are removed after the header ACLs, snippets and services of more trusted owners have run. Otherwise
- * a route could hide any header from those steps by declaring it an identity header.
+ * Returns the index of the step before which an authenticator's identity headers are removed. That is after the
+ * header ACLs, snippets and services of more trusted owners. Otherwise a route could hide any header from those
+ * steps by declaring it an identity header.
  *
  * @param earlier the steps before the authenticator.
  */
@@ -55,8 +56,8 @@ export function sourcesOf(
   const position = removalPosition(steps, 'route');
   const hasService = controlsOf(steps).some((step) => authenticates(step) && step.isSelfContained !== true);
   const ofServices = services.flatMap(({ allowedRequestHeaders, allowedResponseHeaders }, index) => {
-    // Two kinds of headers are kept. The service verifies and replaces a header that it both receives and
-    // returns. An earlier service may have to verify a credential.
+    // The client's value is kept in two cases. If the service both receives and returns the header, it verifies and
+    // replaces the value. If the header is a credential, an earlier service may have to verify it.
     const fields = new IdentityFields(allowedResponseHeaders, [...allowedRequestHeaders, 'x-api-key']);
     const isNeeded = (name: string): boolean =>
       isCredentialName(name) &&
@@ -131,8 +132,9 @@ function isForOwnService(sources: readonly IdentitySource[], name: string): bool
 function namesDueBy(sources: readonly IdentitySource[], at: number): readonly string[] {
   return sources.flatMap(({ slot: { control }, owner, position = 0 }) => {
     if (position > at) return [];
-    // A less trusted owner cannot prevent the removal by declaring the header a credential. The exception is
-    // a control with `release`, which removes the header itself on exempt paths.
+    // A header is kept if an authenticator of the same or a more trusted owner reads it as a credential. A control
+    // with `release` keeps it for less trusted owners too, because that control removes the header itself on exempt
+    // paths.
     const lowest = control && 'release' in control ? 0 : TRUST_LEVELS.indexOf(owner);
     const readers = sources.filter((other) => TRUST_LEVELS.indexOf(other.owner) >= lowest);
     return (control?.identityFields?.names ?? [])
@@ -145,7 +147,7 @@ export function listsHeader({ allowedResponseHeaders: names }: ExternalAuth, nam
   return names.some((one) => withHyphens(one.toLowerCase()) === withHyphens(name));
 }
 
-/** A gRPC service may set any header. */
+/** Whether one of the services may set this request header. A gRPC service may set any header. */
 export function maySetHeader(services: readonly ExternalAuth[], name: string): boolean {
   return services.some((filter) => filter.protocol === 'grpc' || listsHeader(filter, name));
 }

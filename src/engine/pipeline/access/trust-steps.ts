@@ -35,8 +35,8 @@ export function claimForRule(
 }
 
 /**
- * The filters of a listener run before the route is known, so they get no credentials of any more trusted authenticator
- * on the host.
+ * Returns a function that hides credentials from the filters of a listener. These filters run before the route is
+ * known, so the credentials of every more trusted authenticator on the host are hidden.
  */
 export function claimForListener(
   level: TrustLevel,

@@ -13,7 +13,10 @@ export function variablesIn(text: string): readonly string[] {
   return [...text.matchAll(/\$\{?(\w+)/g)].map(([, name = '']) => name);
 }
 
-/** `client_ip`, `host`, `header:NAME`, `cookie:NAME` or `query:NAME`. */
+/**
+ * Converts an nginx variable to a key of a rate limit or of cached auth decisions: `client_ip`, `host`,
+ * `header:NAME`, `cookie:NAME` or `query:NAME`. Returns undefined for any other variable.
+ */
 export function requestKeyOf(variable: string): string | undefined {
   const known = KEYS.get(variable);
   if (known !== undefined) return known;

@@ -20,8 +20,9 @@ import { EarlyReads, type Edit, historyOf } from '../../exchange/steps/step-hist
 export interface LaterService {
   readonly authorization: ExternalAuthorization;
   /**
-   * Applies the edits of the steps between the TricksterFilter and the service, and returns the request for the
-   * service. Returns undefined if the service must not be called.
+   * Predicts the request that the service will get, by applying the edits of the steps before it. Returns undefined
+   * if one of them is a TricksterFilter of an owner above the route, and would respond or fail. The service is then
+   * not called early.
    */
   readonly preview: (exchange: PipelineExchange) => PlainRequestHead | undefined;
 }
@@ -55,8 +56,8 @@ export function withIdentity(
     );
   const [next] = later;
   if (!next) return [attempt(() => true)];
-  // A filter in a route's policy may respond only to an authenticated request. Other filters may respond to any
-  // request.
+  // A filter in a route's policy may respond only after ExternalAuth has allowed the request. A filter in the
+  // rule's `filters`, or of a more trusted owner, may respond without a login.
   const needsLogin = owner === 'route' && isListed !== true;
   const first = attempt((exchange) => owner !== 'route' || (!needsLogin && !readsIdentity(exchange, later)));
   const second = attempt((exchange) => !needsLogin || !earlyCalls.get(exchange)?.denial);

@@ -148,7 +148,8 @@ export function withoutFilterEdits(limit: ControlSlot): RequestStep {
       if (!history || !limit.control?.admitBy) return limit.run(exchange);
       const isIdentity = (name: string): boolean =>
         isVerifiedHeader(caller, name) || rule?.guards?.isIdentityHeader(name) === true;
-      // Use a copy, because the error page Service of a denial must not get a key that a filter has removed.
+      // Revert the edits on a copy. If the limit denies the request, an error page Service gets that request, and
+      // must not see a secret that a filter has removed.
       const request = snapshotOf(exchange.request);
       for (const edit of history.edits) revertHeaders(request.fields, edit, isIdentity);
       if (history.prechecked) restore(request, history.prechecked);

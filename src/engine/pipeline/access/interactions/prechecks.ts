@@ -71,11 +71,12 @@ export function isBuiltInGuard({ stage, role, isSelfContained }: RuleControl): b
 }
 
 /**
- * Delays the response of a precheck until the built-in guards have run, as for a filter without a precheck.
- * The precheck first runs as a trial. If it would respond, the guards run early, and the precheck runs again
- * with the authenticated identity.
+ * Delays the response of a precheck until the built-in guards have run, as for a filter without a precheck. The
+ * precheck first runs as a trial. If it would respond, the guards run early, and the precheck runs again with the
+ * authenticated identity.
  *
- * @param precheck builds the precheck, given a function that runs a filter whose verdict counts.
+ * @param precheck builds the precheck step. It wraps each filter that may respond with `decide`, so that the step
+ * can be built both as the trial and as the real run.
  */
 export function respondingAfter(
   guards: readonly RequestStep[],

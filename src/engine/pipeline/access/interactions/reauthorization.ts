@@ -56,7 +56,8 @@ export function reauthorization(
         for (const step of rewrites) step.run(exchange);
         const edited = PlainRequestHead.of(exchange.request);
         undo();
-        // A policy's rewrites usually run before the call, so a value that they set is meant for the service.
+        // A policy's rewrites normally run before ExternalAuth. So if they set one of its `allowedHeaders`, the
+        // service gets the new value, even if the header's name is that of a credential.
         const { fields } = isListed ? grant.request : exchange.request;
         const intended = named.filter(
           (name) => edited.fields.has(name) && !hasSameValues(fields, edited.fields, name),
@@ -94,8 +95,9 @@ export function reauthorizing(step: RequestStep, owner?: string): RequestStep {
 }
 
 /**
- * Builds the request for a repeated call. Its credentials are those of the first call, except in the
- * `intended` headers. The identity headers that this service or a later one has returned are reverted.
+ * Builds the request for a repeated call. It has the credentials of the first call, except in the `intended`
+ * headers, which keep their edited values. The identity headers that this service or a later one has returned are
+ * reverted.
  */
 function requestFor(
   exchange: AuthExchange,

@@ -99,8 +99,8 @@ export class StepInteractions {
   }
 
   /**
-   * A step with a `phase` runs once, on the current request. Only credentials and unverified identity headers are
-   * hidden from a filter.
+   * A step with a `phase` runs once, and sees the edits of all earlier steps. Only credentials and unverified
+   * identity headers are hidden from a TricksterFilter.
    */
   #inPhase(step: RuleControl, position: number, run: RequestStep): RequestStep {
     const once = step.stage === 'request' && step.phase === 'Early' ? rewritingUrlOnce(step.key, run) : run;
@@ -212,8 +212,9 @@ export class StepInteractions {
   }
 
   /**
-   * Applies only the edits of a step, to predict the request that a later service gets. The prediction is abandoned if
-   * a more trusted filter would respond, because that filter may not have deleted its secret key yet.
+   * Applies only the edits of a step, to predict the request that a later service gets. If a TricksterFilter of an
+   * owner above the route would respond or fail, the service is not called early, because the request may still
+   * hold a secret that the filter removes.
    */
   #preview(step: RuleStep, position: number): readonly RequestStep[] {
     if (!isControl(step))
@@ -244,8 +245,8 @@ export class StepInteractions {
   }
 
   /**
-   * A rate limit has steps before and after authentication. It counts the request in the first step at which all
-   * headers of its key are verified.
+   * A rate limit may have several steps, before and after authentication. It counts the request in the first step
+   * at which all identity headers in its key are verified.
    */
   #limit({ key, counts }: RuleControl, position: number): RequestStep {
     const slot = this.#slotOf(key);
