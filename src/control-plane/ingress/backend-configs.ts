@@ -30,6 +30,10 @@ export function guardingConfig(
 
 /**
  * Returns a foreign policy for each rule whose backend a BackendConfig protects. That rule then fails closed.
+ *
+ * @example
+ * // in:  Ingress web, whose backend's BackendConfig enables Identity-Aware Proxy
+ * // out: that BackendConfig as a foreign policy, which targets the rule with that backend
  */
 export function backendConfigPolicies(
   configs: readonly ForeignPolicy[],

@@ -2,7 +2,13 @@ import type { Service } from '../apis/core/index.js';
 import type { HttpBackendRef } from '../apis/gateway/index.js';
 import type { IngressBackend } from '../apis/ingress/index.js';
 
-/** A backend that is not a Service keeps its kind, so that the route reports it as unsupported. */
+/**
+ * A backend that is not a Service keeps its kind, so that the route reports it as unsupported.
+ *
+ * @example
+ * // in:  service: { name: 'app', port: { name: 'http' } }, where the port http is 80
+ * // out: { group: '', kind: 'Service', name: 'app', weight: 1, port: 80 }
+ */
 export function toBackendRef(
   { service, resource }: IngressBackend,
   serviceOf: (name: string) => Service | undefined,

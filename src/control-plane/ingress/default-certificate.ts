@@ -64,7 +64,13 @@ export function tlsWithoutSecret({ spec }: Ingress): readonly string[] {
 export const NO_DEFAULT =
   'names no Secret, so its hosts have no valid certificate and are served without a redirect to HTTPS: set secretName, or tls.default_certificate in the configuration file';
 
-/** Lets the listeners of a namespace use the default certificate, which is in another one. */
+/**
+ * Lets the listeners of a namespace use the default certificate, which is in another one.
+ *
+ * @example
+ * // in:  a ListenerSet in shop that uses the default certificate certs/wildcard
+ * // out: ReferenceGrant certs/ingress:shop:wildcard, from the ListenerSets of shop
+ */
 export function grantForDefault(
   { metadata, spec }: ListenerSet,
   key: string | undefined,

@@ -51,7 +51,13 @@ export function withClientValidation(gateway: Gateway, authorities: readonly Aut
   return { ...gateway, spec: { ...gateway.spec, tls: { frontend: { default: { validation } } } } };
 }
 
-/** Lets the Gateway use the CA Secrets, which are in other namespaces. */
+/**
+ * Lets the Gateway use the CA Secrets, which are in other namespaces.
+ *
+ * @example
+ * // in:  the Gateway nginx and the CA Secret shop/ca
+ * // out: ReferenceGrant shop/ingress:nginx:ca, from Gateways to that Secret
+ */
 export function authorityGrants(
   { metadata }: Gateway,
   authorities: readonly Authority[],

@@ -69,7 +69,13 @@ function named(data: ConfigMap['data'], key: string, maps: ConfigMaps): ConfigMa
 
 const GLOBAL_AUTH = 'global-auth-';
 
-/** The defaults for one Ingress. `global-auth-…` applies unless the Ingress opts out or has its own `auth-url`. */
+/**
+ * The defaults for one Ingress. `global-auth-…` applies unless the Ingress opts out or has its own `auth-url`.
+ *
+ * @example
+ * // in:  global-auth-url: https://login.test in the ConfigMap, and an Ingress without auth-url
+ * // out: values: { 'auth-url': 'https://login.test' }
+ */
 export function defaultsFor(
   { metadata: { annotations = {} } }: Ingress,
   { from, values = {} }: NginxDefaults,

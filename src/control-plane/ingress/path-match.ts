@@ -106,6 +106,10 @@ function isRewritten(path: string, paths: PathFeatures | undefined): boolean {
 
 /**
  * The filter that replaces the matched part of a path. Regular expressions use a `requestRewriter` instead.
+ *
+ * @example
+ * // in:  PathPrefix /api with trickstercache.org/rewrite-target: /v2
+ * // out: a URLRewrite with replacePrefixMatch: '/v2'
  */
 export function rewriteOf(
   { type }: HttpPathMatch,

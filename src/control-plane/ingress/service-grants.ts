@@ -8,6 +8,10 @@ import type { ServedIngress } from './served-ingress.js';
 /**
  * Builds the ReferenceGrants that let an Ingress's implied policy call Services of other namespaces. The
  * operator, or a ReferenceGrant for Ingresses, has already allowed these calls.
+ *
+ * @example
+ * // in:  an Ingress in shop whose auth-url may call the Service auth/login
+ * // out: ReferenceGrant auth/ingress:shop:service:login, from the TricksterTrafficPolicies of shop
  */
 export function serviceGrants({ ingress: { metadata }, features }: ServedIngress): readonly ReferenceGrant[] {
   const keys = [features.errorService?.key, features.grantedAuthService, ...(features.grantedServices ?? [])];

@@ -54,6 +54,13 @@ export function hasEvent(key: string, value: string, supportsNginx: boolean): bo
   return effect === 'guard' || !supportsNginx || key.startsWith(OLD_NGINX_PREFIX);
 }
 
+/**
+ * Lists the access annotations of other controllers, and reports their remaining annotations that get an Event.
+ *
+ * @example
+ * // in:  alb.ingress.kubernetes.io/auth-type: oidc
+ * // out: foreignGuards: [{ annotation: 'alb.ingress.kubernetes.io/auth-type' }]
+ */
 export function readForeignAnnotations(
   ingress: Ingress,
   supportsNginx: boolean,
@@ -153,6 +160,10 @@ export function withForeignRestrictions<
 /**
  * Represents each access annotation of another controller as a foreign policy on the routes of its Ingress.
  * The routes then fail closed, as they do under the policies of other gateways.
+ *
+ * @example
+ * // in:  Ingress web with alb.ingress.kubernetes.io/auth-type: oidc
+ * // out: a foreign policy with restriction: 'allow-list', which targets the routes of web
  */
 export function annotationPolicies(
   ingresses: readonly ServedIngress[],

@@ -58,7 +58,13 @@ export function withoutIdleCacheDirectives(snippets: Snippets): Snippets {
   };
 }
 
-/** Returns no policy if no block caches, or if the blocks need different policies. */
+/**
+ * Returns no policy if no block caches, or if the blocks need different policies.
+ *
+ * @example
+ * // in:  proxy_cache static; proxy_cache_use_stale updating;
+ * // out: cache: { handler: 'proxycache', stale: { whileRevalidate: '10m', … }, … }
+ */
 export function toCachePolicy(
   snippets: Snippets,
   { program, servers }: CompiledSnippets,

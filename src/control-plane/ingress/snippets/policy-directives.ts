@@ -18,7 +18,13 @@ export function isOverriddenByLocations({ name }: Directive): boolean {
   return SET_BY_EVERY_LOCATION.test(name);
 }
 
-/** Adds the policy fields for `gzip…` and `satisfy`. Annotations win over them. */
+/**
+ * Adds the policy fields for `gzip…` and `satisfy`. Annotations win over them.
+ *
+ * @example
+ * // in:  gzip on;
+ * // out: traffic.compression: { codings: ['gzip'], contentTypes: ['text/html'], minSize: '20' }
+ */
 export function withPolicyDirectives(
   features: IngressFeatures,
   directives: readonly Directive[],

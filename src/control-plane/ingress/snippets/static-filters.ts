@@ -14,6 +14,10 @@ interface Change {
  * Converts a block that only sets and removes fixed headers to standard filters, and returns undefined for
  * any other block. Filters cost less per request than a snippet, and `migrate` can print them as plain
  * Gateway API.
+ *
+ * @example
+ * // in:  proxy_set_header X-Env prod;
+ * // out: a RequestHeaderModifier that sets that header to prod
  */
 export function toStaticFilters({
   statements,

@@ -2,7 +2,13 @@ import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/tricks
 import { parseIpRange } from '../../../../shared/formats/network/ip-range.js';
 import type { AnnotationReader } from '../annotation-reader.js';
 
-/** `allowlist-source-range`, `denylist-source-range`, and `block-cidrs` of the ConfigMap. Denying wins over allowing. */
+/**
+ * `allowlist-source-range`, `denylist-source-range`, and `block-cidrs` of the ConfigMap. Denying wins over allowing.
+ *
+ * @example
+ * // in:  allowlist-source-range: 10.0.0.0/8
+ * // out: { match: 'ordered', allow: ['10.0.0.0/8'] }
+ */
 export function readAddresses(
   annotations: AnnotationReader,
 ): TricksterTrafficPolicy['spec']['ipACL'] | undefined {

@@ -42,6 +42,13 @@ function checkBufferSize(annotations: AnnotationReader): void {
     );
 }
 
+/**
+ * Accepts the annotations that need no translation, and reports those that are not supported.
+ *
+ * @example
+ * // in:  proxy-buffering: "on", enable-influxdb: "true"
+ * // out: {}, and a problem for enable-influxdb only
+ */
 export function readIgnored(annotations: AnnotationReader): IngressFeatures {
   annotations.ignore(...NAMES);
   checkBufferSize(annotations);
@@ -68,7 +75,13 @@ function strictSnippet(annotations: AnnotationReader): string {
   return rewrites ? `${STRICT_SNIPPET}\nset $${STRICT_REWRITES} 1;` : STRICT_SNIPPET;
 }
 
-/** The settings of the ingress-nginx ConfigMap that have no annotation: headers for all Ingresses. */
+/**
+ * The settings of the ingress-nginx ConfigMap that have no annotation: headers for all Ingresses.
+ *
+ * @example
+ * // in:  hide-headers: Server, hsts-max-age: "600" in the ConfigMap
+ * // out: snippets: "proxy_hide_header Server;", strictTransport: 'max-age=600; includeSubDomains'
+ */
 export function readDefaults(
   annotations: AnnotationReader,
   _ingress: Ingress,
@@ -116,7 +129,13 @@ export function readDefaults(
   };
 }
 
-/** ingress-nginx gives each host a location `/` for its default backend, with the annotations of the oldest Ingress. */
+/**
+ * ingress-nginx gives each host a location `/` for its default backend, with the annotations of the oldest Ingress.
+ *
+ * @example
+ * // in:  nginx_strict, and add-headers names a ConfigMap with X-Env: prod
+ * // out: unmatched: { service: <the default backend>, headers: [{ name: 'X-Env', value: 'prod' }] }
+ */
 export function readUnmatchedPaths(
   _annotations: AnnotationReader,
   _ingress: Ingress,

@@ -99,7 +99,13 @@ const NGINX_HEADERS = {
   'X-Sent-From': 'nginx-ingress-controller',
 };
 
-/** `auth-url` and the annotations that belong to it. */
+/**
+ * `auth-url` and the annotations that belong to it.
+ *
+ * @example
+ * // in:  auth-url: https://login.test/check, auth-response-headers: X-User
+ * // out: service: { url: 'https://login.test/check', responseHeaders: ['X-User'] }
+ */
 export function readExternalAuth(
   annotations: AnnotationReader,
   ingress: Ingress,

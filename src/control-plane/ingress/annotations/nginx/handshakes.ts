@@ -28,7 +28,13 @@ export function readHandshakes(annotations: AnnotationReader): IngressFeatures {
   return Object.keys(tlsOptions).length > 0 ? { tlsOptions } : {};
 }
 
-/** `…-ciphers` and `…-protocols`. */
+/**
+ * `…-ciphers` and `…-protocols`.
+ *
+ * @example
+ * // in:  proxy-ssl-ciphers: HIGH
+ * // out: { 'trickstercache.org/ciphers': 'HIGH' }
+ */
 export function readTlsOptions(annotations: AnnotationReader, prefix: 'ssl' | 'proxy-ssl'): TlsOptions {
   return {
     ...readCiphers(annotations, `${prefix}-ciphers`),

@@ -9,7 +9,13 @@ export interface Location extends Pick<RequestRedirect, 'scheme' | 'hostname' | 
 const FORM =
   /^(?:(?<scheme>https?|\$scheme):\/\/(?<host>[A-Za-z0-9.-]+|\$host|\$http_host)(?::(?<port>[0-9]{1,5}))?)?(?<path>[/?#$].*)?$/;
 
-/** Parses a URL or a path in which `$scheme`, `$host` and `$request_uri` stand for those of the request. */
+/**
+ * Parses a URL or a path in which `$scheme`, `$host` and `$request_uri` stand for those of the request.
+ *
+ * @example
+ * // in:  https://b.test$request_uri
+ * // out: { scheme: 'https', hostname: 'b.test' }
+ */
 export function readLocation(text: string): Location | undefined {
   const parts = FORM.exec(text)?.groups;
   if (!parts || text === '') return undefined;

@@ -9,6 +9,10 @@ const REFERENCE = /^(?:([a-z0-9-]{1,63})\/)?([a-z0-9][a-z0-9.-]{0,252})$/;
 /**
  * The name by which a policy refers to the Secret of an annotation. For a Secret of another namespace, that is the name
  * of its copy.
+ *
+ * @example
+ * // in:  auth-secret: other/users, with a ReferenceGrant in the namespace other
+ * // out: 'ingress:other:users'
  */
 export function readSecretName(
   annotations: AnnotationReader,

@@ -14,8 +14,8 @@ export function variablesIn(text: string): readonly string[] {
 }
 
 /**
- * Converts an nginx variable to a key of a rate limit or of cached auth decisions: `client_ip`, `host`,
- * `header:NAME`, `cookie:NAME` or `query:NAME`. Returns undefined for any other variable.
+ * Converts an nginx variable to a key for rate limits, load balancing or cached auth decisions: `client_ip`,
+ * `host`, `header:NAME`, `cookie:NAME` or `query:NAME`. Returns undefined for any other variable.
  */
 export function requestKeyOf(variable: string): string | undefined {
   const known = KEYS.get(variable);

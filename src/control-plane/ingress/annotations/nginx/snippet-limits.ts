@@ -30,6 +30,10 @@ export interface SnippetLimits {
  * Converts the limits of snippets, using the zones in `http-snippet`. The limits of a `server-snippet`
  * annotation stay in the snippet, because it covers other Ingresses too. An unsupported limit in the
  * ConfigMap is reported and skipped, because otherwise every host would fail closed.
+ *
+ * @example
+ * // in:  "limit_conn ip 10;" in a location, "limit_conn_zone $binary_remote_addr zone=ip:1m;" in http-snippet
+ * // out: rateLimits: [{ connections: 10, keys: ['client_ip'], status: 503 }], and the snippet without limit_conn
  */
 export function readSnippetLimits(
   parts: readonly SnippetPart[],

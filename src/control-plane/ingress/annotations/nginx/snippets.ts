@@ -20,6 +20,10 @@ const VARIABLE_DEFINITIONS = /^(map|geo|split_clients)$/;
 /**
  * Parses the snippets of the ConfigMap, and then the snippet annotations. They are compiled later, once all
  * Ingresses of a host are known.
+ *
+ * @example
+ * // in:  configuration-snippet: "deny all;"
+ * // out: snippets: [{ context: 'location', directives: [{ name: 'deny', words: ['all'], … }], … }]
  */
 export function readSnippets(
   annotations: AnnotationReader,

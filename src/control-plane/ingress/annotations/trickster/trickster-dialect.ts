@@ -19,7 +19,13 @@ export const TRICKSTER_DIALECT: Dialect = {
   ],
 };
 
-/** An empty list fails closed, because it usually comes from a template variable that was not set. */
+/**
+ * An empty list fails closed, because it usually comes from a template variable that was not set.
+ *
+ * @example
+ * // in:  required-policies: login
+ * // out: requiredPolicies: ['login']
+ */
 function readRequiredPolicies(annotations: AnnotationReader): IngressFeatures {
   if (!annotations.has('required-policies')) return {};
   const requiredPolicies = annotations.list('required-policies') ?? [];
@@ -33,6 +39,10 @@ function readRequiredPolicies(annotations: AnnotationReader): IngressFeatures {
 /**
  * Reads `use-regex`, which applies to paths of type `ImplementationSpecific`, and `rewrite-target`, which
  * replaces the matched part of a path.
+ *
+ * @example
+ * // in:  rewrite-target: /v2
+ * // out: ownPaths: { hasRegex: false, replacement: '/v2' }
  */
 function readPaths(annotations: AnnotationReader): IngressFeatures {
   const hasRegex = annotations.flag('use-regex') ?? false;
