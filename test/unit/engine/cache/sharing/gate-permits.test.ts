@@ -159,7 +159,7 @@ describe('the permission to store', () => {
     });
   });
 
-  it('is not needed for a HEAD request that forces a refresh, which bypasses the cache', () => {
+  it('is not requested for a HEAD with proxy_cache_bypass, which skips the cache', () => {
     const exchanges = [
       exchangeOf({ isRefresh: true }, 'HEAD'),
       exchangeOf({ isRefresh: true }),
@@ -227,7 +227,7 @@ describe('the permission to serve', () => {
     expect(groundsOf(objectOf(headersOf(`public, ${FRESH}`)), { requester: USER })).to.deep.equal(ALL);
   });
 
-  it("is given for a fresh response, even if the request's own revalidation could not be stored", () => {
+  it('is given to a request with Authorization for a fresh response without public', () => {
     expect(groundsOf(objectOf(headersOf(FRESH)), { requester: BEARER })).to.deep.equal(ALL);
   });
 
@@ -286,7 +286,7 @@ describe('the permission to serve', () => {
     expect(groundsOf(part)).to.deep.equal([]);
   });
 
-  it('is not given for a variant index or a failed precondition', () => {
+  it('is not given for a variant index, or for a stored 412 or 416', () => {
     for (const status of [VARIANT_INDEX_STATUS, 412, 416])
       expect(groundsOf(objectOf(headersOf(FRESH), { status }))).to.deep.equal([]);
   });
@@ -300,7 +300,7 @@ describe('the permission to serve', () => {
     );
   });
 
-  it('also governs joining a running fetch, and falling back on a stored response', () => {
+  it('is also required to join a running fetch, or to get a stored response in place of an error', () => {
     const page = objectOf(headersOf(FRESH));
     const variant = objectOf(headersOf(FRESH), { selectors: [{ name: 'x-team', value: 'a', line: 'a' }] });
     const usesOf = (stored: StoredObject, requester: Requester) => {
@@ -312,11 +312,11 @@ describe('the permission to serve', () => {
     expect(usesOf(variant, ANONYMOUS)).to.deep.equal([false, false]);
   });
 
-  it('is not given to a waiting request for a response without a lifetime', () => {
+  it('is not given for a no-cache response, even to a collapsed request', () => {
     expect(groundsOf(objectOf(headersOf('no-cache')))).to.deep.equal(['candidate']);
   });
 
-  it('is not given to a waiting request for a stale response that arrived before it', () => {
+  it('is not given to a collapsed request for a stale response that arrived before that request', () => {
     expect(
       servingGate.permitCollapsed(requestOf(), objectOf(headersOf(FRESH)), { sinceMs: 1, nowMs: 61_000 }),
     ).to.equal(undefined);
@@ -370,7 +370,7 @@ describe('after a rollout', () => {
   const sentBy = (version: string | undefined, fields: FieldList, changes?: Partial<StoredResponse>) =>
     objectOf(fields, { terms: termsOf(fields, { version }), etag: '"1"', ...changes });
 
-  it('a page of an old or unknown version is fetched in full', () => {
+  it('a page of an old or unknown version is fetched in full instead of being revalidated', () => {
     const isValidated = (version?: string) =>
       servingGate.mayValidate(requestOf({ plan }), sentBy(version, headersOf(FRESH)).response);
     expect(['new', 'old', undefined].map(isValidated)).to.deep.equal([true, false, false]);
@@ -402,7 +402,7 @@ describe('after a rollout', () => {
     [200, 'text/css', true],
   ] as const;
   for (const [status, type, isStored] of responses)
-    it(`a ${status} with ${type} ${isStored ? 'displaces' : 'does not displace'} an old asset`, () => {
+    it(`a ${status} with ${type} ${isStored ? 'replaces' : 'does not replace'} the immutable asset of a version that no longer runs`, () => {
       const result = offer(headersOf(FRESH, 'content-type', type), {
         plan,
         status,
@@ -444,7 +444,7 @@ describe('the permission for a time-series query to use the cache', () => {
     });
   }
 
-  it('is denied on a connection that has logged in at the backend', () => {
+  it('is denied on a connection with a connection-bound login at the backend, such as NTLM', () => {
     const exchange = new FakeExchange();
     expect(permit(exchange)).to.be.an('object');
     exchange.request.fields.setRemovedValues('authorization', ['connection-login 1 192.0.2.1']);

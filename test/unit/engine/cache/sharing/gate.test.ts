@@ -16,7 +16,7 @@ const page = (control: string, body = 'page'): OriginResponse => ({
 
 describe('a response that was never fresh', () => {
   for (const control of ['', 'max-age=0', 'no-cache', 'public, max-age=0'])
-    it(`is not served because of a request directive: "${control}"`, () => {
+    it(`is not served because of a request directive such as max-stale, if it has "${control}"`, () => {
       const harness = new CacheHarness();
       harness.sendRequest({}, page(control));
       harness.pass(10);
@@ -49,7 +49,7 @@ describe('the revalidation of a response that may be personal', () => {
     ['GET', 304],
     ['HEAD', 200],
   ] as const)
-    it(`stores no header of a new session from the ${status} for a ${method}`, () => {
+    it(`stores no header from the ${status} for a ${method} if that response sets a cookie`, () => {
       const harness = new CacheHarness();
       const headers = { etag: '"1"', 'cache-control': 'max-age=1' };
       harness.sendRequest({}, { headers, body: '[]' });
@@ -76,7 +76,7 @@ describe('stale-while-revalidate', () => {
     });
 
   for (const headers of [{ cookie: 'sid=1' }, { authorization: 'Bearer a' }])
-    it(`does not apply to a request with ${Object.keys(headers).join()}, whose refresh could not be stored`, () => {
+    it(`does not apply under RequirePublic to a request with ${Object.keys(headers).join()}, whose refresh could not be stored`, () => {
       const harness = new CacheHarness({ policy: { cookiesRequirePublic: true } });
       harness.sendRequest({}, page('max-age=1, stale-while-revalidate=600', 'old'));
       harness.pass(2_000);
@@ -101,7 +101,7 @@ describe('a policy with RequirePublic', () => {
     ['sid=ann', 'public, max-age=60', true],
     ['_ga=1', 'max-age=60', true],
   ] as const)
-    it(`${isStored ? 'stores' : 'does not store'} "${control}" for ${cookie}`, () => {
+    it(`${isStored ? 'stores' : 'does not store'} a response with "${control}" for a request with the cookie ${cookie}`, () => {
       const harness = new CacheHarness({ policy });
       harness.sendRequest({ headers: { cookie } }, page(control));
       expect(harness.send().ended).to.equal(isStored);
@@ -121,7 +121,7 @@ describe('a policy with RequirePublic', () => {
   for (const control of ['s-maxage=60', 'max-age=60, must-revalidate', 'public, max-age=60']) {
     const isPublic = control.includes('public');
 
-    it(`${isPublic ? 'shares' : 'does not share'} "${control}" for Authorization with a waiting or later request`, () => {
+    it(`${isPublic ? 'shares' : 'does not share'} a "${control}" response to a request with Authorization with collapsed or later requests`, () => {
       const harness = new CacheHarness({ policy });
       harness.send(MEMBER);
       const waiting = harness.send();
@@ -132,7 +132,7 @@ describe('a policy with RequirePublic', () => {
     });
 
     // Like the records of 0.9.1, these are in the policy's scope and do not rule out Authorization.
-    it(`${isPublic ? 'serves' : 'does not serve'} "${control}" that was stored for Authorization before it applied`, () => {
+    it(`${isPublic ? 'serves' : 'does not serve'} a "${control}" response that an earlier policy stored for a request with Authorization`, () => {
       const served = [MEMBER, {}].map((first) => {
         const harness = new CacheHarness({ policy: { bypassCookies: ['*'] } });
         harness.sendRequest(first, page(control));
@@ -162,7 +162,7 @@ describe('a policy with RequirePublic', () => {
   });
 });
 
-describe('a step that hides a header from the cache', () => {
+describe('a step that removes a request header before the cache', () => {
   /** Sends a request from which a step has removed the header. Returns whether it needed a fetch, which gets `response`. */
   function sendHiding(
     harness: CacheHarness,
@@ -190,7 +190,7 @@ describe('a step that hides a header from the cache', () => {
     ['x-tenant', {}, 'x-tenant'],
     ['authorization', {}, ''],
   ] as const)
-    it(`does not switch off ${vary ? 'Vary' : JSON.stringify(policy)} by removing ${name}`, () => {
+    it(`does not make users share a response under ${vary ? 'Vary' : JSON.stringify(policy)} by removing ${name}`, () => {
       const [harness, backend] = [new CacheHarness(), backendOf(policy)];
       const response = { headers: { 'cache-control': 'max-age=60', vary } };
       for (const user of ['ann', 'bob'])
@@ -198,7 +198,7 @@ describe('a step that hides a header from the cache', () => {
       expect(harness.send({}, backend).ended).to.equal(false);
     });
 
-  it('does not make the request anonymous', () => {
+  it('does not make a request with X-API-Key anonymous, so its response does not replace the anonymous page', () => {
     const [harness, backend] = [new CacheHarness(), backendOf(STALE_SETTINGS)];
     harness.send({}, backend);
     harness.reply(page(''));
@@ -269,7 +269,7 @@ describe('request collapsing', () => {
   });
 });
 
-describe('an error that concerns one request', () => {
+describe("an error response to a single client's request", () => {
   const RESERVE = 'max-age=1, stale-if-error=600';
 
   for (const status of [412, 416])
@@ -298,7 +298,7 @@ describe('an error that concerns one request', () => {
     expect(harness.sendRequest({}, page(RESERVE, 'new')).body).to.equal('new');
   });
 
-  it('starts no backoff for anonymous clients', () => {
+  it('starts no backoff for anonymous clients if the request had a cookie', () => {
     const harness = new CacheHarness();
     harness.sendRequest({}, page(RESERVE, 'old'));
     harness.pass(2_000);
@@ -333,7 +333,7 @@ describe('Surrogate-Control', () => {
       }
     });
 
-  it('removes a stored response with the no-store of a 304', () => {
+  it('removes the stored response if a 304 has no-store in it', () => {
     const harness = new CacheHarness();
     harness.sendRequest({}, page('max-age=1'));
     harness.pass(2_000);

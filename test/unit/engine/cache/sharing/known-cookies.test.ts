@@ -14,7 +14,7 @@ describe('analytics cookies', () => {
     expect(SET_BY_SCRIPTS.filter((name) => !isAnalyticsCookie(name))).to.deep.equal([]);
   });
 
-  it('include no session of an application whose name begins like one of them', () => {
+  it('include no session cookie whose name only begins like an analytics cookie', () => {
     const prefixes = SET_BY_SCRIPTS.flatMap((name) =>
       Array.from(name, (_, index) => name.slice(0, index + 1)),
     );

@@ -29,7 +29,7 @@ describe('a request header', () => {
       expect(isConfirmedByDate({}, { [name]: 'bob' })).to.equal(false);
     });
 
-  it('is no credential if browsers or load balancers send it', () => {
+  it('does not count as a credential if browsers or load balancers send it', () => {
     const names = `accept accept-encoding accept-language origin priority referer sec-ch-ua sec-fetch-dest sec-purpose
       traceparent upgrade-insecure-requests user-agent x-forwarded-for x-forwarded-host x-request-id
       akamai-origin-hop fastly-ff fastly-ssl x-appgw-trace-id x-azure-fdid x-azure-requestchain x-original-host
@@ -39,7 +39,7 @@ describe('a request header', () => {
     );
   });
 
-  it('is no credential if a route filter sets it to a constant', () => {
+  it('does not count as a credential if a route filter sets it to a constant', () => {
     const backend = { ...backendOf(), constantHeaders: [{ name: 'X-Env', value: 'prod' }] };
     const isConfirmed = ['prod', 'ann'].map((value) => {
       const harness = new CacheHarness();
@@ -52,7 +52,7 @@ describe('a request header', () => {
     expect(isConfirmed).to.deep.equal([true, false]);
   });
 
-  it('is no credential if it is in the cache key', () => {
+  it('does not count as a credential if it is in the cache key', () => {
     const headers = { 'x-country': 'de' };
     expect(isConfirmedByDate(headers, headers, { keyHeaders: ['x-country'] })).to.equal(true);
   });
@@ -180,7 +180,7 @@ describe('a response without a lifetime', () => {
   });
 
   for (const name of ['hx-current-url', 'cf-ipcity', 'x-envoy-original-host'])
-    it(`is used only for the same ${name}`, () => {
+    it(`is served only to requests with the same value of ${name}`, () => {
       const harness = new CacheHarness({ policy });
       for (const value of ['one', 'two'])
         expect(harness.sendRequest({ headers: { [name]: value } }, page(value)).body).to.equal(value);
@@ -193,7 +193,7 @@ describe('a response without a lifetime', () => {
     [['hx-request', 'cf-ipcity'], 'stale-if-error=600', 503],
     [['turbo-frame'], 'stale-if-error=600', 503],
   ] as const)
-    it(`gives other clients ${status} in an outage if it was fetched with ${names.join()} and says ${control}`, () => {
+    it(`gives other clients ${status} when the backend fails, if it was fetched with ${names.join()} and has ${control}`, () => {
       for (const headers of [{}, { 'cf-ipcity': 'two' }, { 'cf-ipcity': 'one', ...ANN.headers }]) {
         const harness = new CacheHarness({ policy });
         harness.sendRequest(
@@ -204,7 +204,7 @@ describe('a response without a lifetime', () => {
       }
     });
 
-  it('does not make requests for its fragments wait for each other', () => {
+  it('does not cause htmx requests for the same URL to be collapsed', () => {
     const harness = new CacheHarness({ policy });
     harness.sendRequest({}, page('page'));
     for (const _ of [1, 2, 3]) harness.send({ headers: { 'hx-request': 'true' } });
@@ -268,7 +268,7 @@ describe('a request with Authorization', () => {
     ['stale-if-error=60', {}, 503],
     ['public', { ...policy, staleIfErrorMs: 60_000 }, 503],
   ] as const)
-    it(`gets ${status} in an outage for "${control}" under ${JSON.stringify(current)}`, () => {
+    it(`gets ${status} when the backend fails, if a response with "${control}" is stored and the policy is now ${JSON.stringify(current)}`, () => {
       const harness = new CacheHarness({ policy });
       harness.sendRequest({}, { headers: { 'cache-control': control } });
       harness.send(bearer, backendOf(current));
@@ -287,7 +287,7 @@ describe('a request with Authorization', () => {
     ['a', 'max-age=60', false],
     ['other', 'public', false],
   ] as const)
-    it(`is ${isHit ? 'a hit' : 'a miss'} for "${control}" if the gateway's constant is "${value}"`, () => {
+    it(`"a" is ${isHit ? 'a hit' : 'a miss'} for a response with "${control}" if a filter sets Authorization to the constant "${value}"`, () => {
       const harness = new CacheHarness();
       const backend = { ...backendOf(policy), constantHeaders: [{ name: 'Authorization', value }] };
       harness.send(bearer, backend);
@@ -418,7 +418,7 @@ describe('requests with cookies under RequirePublic', () => {
 
 describe('a stale page that is kept for outages', () => {
   for (const headers of [{ 'set-cookie': 'sid=new' }, { 'cache-control': 'private' }])
-    it(`is removed by ${JSON.stringify(headers)} only for a request without credentials`, () => {
+    it(`is removed by a response with ${JSON.stringify(headers)} only if the request had no credentials`, () => {
       const statuses = [ANN, {}].map((request) => {
         const harness = new CacheHarness();
         harness.sendRequest({}, { headers: { 'cache-control': 'max-age=1, stale-if-error=600' } });
@@ -439,7 +439,7 @@ describe('maxTTL', () => {
     ['max-age=3600, stale-while-revalidate=3600', {}, 0],
     ['max-age=3600', { 'cache-control': 'max-stale' }, 0],
   ] as const)
-    it(`stops serving "${control}" to a request with ${JSON.stringify(request)} once it and a whileRevalidate of ${staleWhileRevalidateMs} ms have passed`, () => {
+    it(`stops serving "${control}" to a request with ${JSON.stringify(request)} after maxTTL plus the policy's whileRevalidate of ${staleWhileRevalidateMs} ms`, () => {
       const isServedAfter = (ms: number): boolean => {
         const harness = new CacheHarness({ policy: { maxTtlMs: 300_000, staleWhileRevalidateMs } });
         harness.sendRequest({}, { headers: { 'cache-control': control } });

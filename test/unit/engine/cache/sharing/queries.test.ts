@@ -57,7 +57,7 @@ function signIn(user: string): (exchange: Exchange) => void {
   };
 }
 
-describe('the gate, for time-series queries', () => {
+describe('the sharing of time-series data between queries', () => {
   it('keeps the stored key format for requests without additional headers', () => {
     const usual = { accept: '*/*', 'user-agent': 'Grafana', 'x-panel-id': '4', 'x-forwarded-host': 'a.test' };
     expect(keyOf(usual)).to.equal('');
@@ -99,7 +99,7 @@ describe('the gate, for time-series queries', () => {
       expect(keyOf({ 'user-agent': 'a' }, given)).to.not.equal(keyOf({ 'user-agent': 'b' }, given));
   });
 
-  it('shares among authenticated users only within their tenant', () => {
+  it('gives authenticated users one key under Shared only if their other headers are equal, and refuses Vary on an identity header', () => {
     const policy = { keyAuthenticated: 'shared' } as const;
     const of = (user: string, accountid: string): string =>
       keyOf({ 'x-token': user, cookie: `id=${user}`, accountid }, { policy, steps: signIn(user) });
@@ -120,7 +120,7 @@ describe('the gate, for time-series queries', () => {
     expect(resultOf([...control, 'x-quota', '5', 'set-cookie', 'a=1'])).to.deep.equal(control);
   });
 
-  it('applies the policy to Vary and Cache-Control', () => {
+  it('shares a result with Vary only if the policy keys that header or ignores Vary, and none that the policy marks private', () => {
     const vary = ['vary', 'User-Agent'];
     expect(resultOf(vary)).to.equal('series-vary');
     expect(resultOf(vary, { policy: { keyHeaders: ['user-agent'] } })).to.deep.equal(vary);

@@ -37,7 +37,7 @@ describe('the cache key of a caller', () => {
   });
 
   for (const isRemoved of [false, true])
-    it(`differs by unchecked credentials that ${isRemoved ? 'a step removes' : 'the backend receives'}`, () => {
+    it(`differs by an Authorization that the gateway has not verified and that ${isRemoved ? 'a step removes' : 'the backend receives'}`, () => {
       const [ann, bob] = ['ann', 'bob'].map((authorization) => {
         const exchange = requestBy({ principal: 'device' }, { authorization });
         if (isRemoved) exchange.request.fields.remove('authorization');
@@ -55,7 +55,7 @@ describe('the cache key of a caller', () => {
     expect(keyOf(requestBy(caller, { authorization: 'renewed' }))).to.equal(keyOf(requestBy(ANN)));
   });
 
-  it('can be shared by authenticated callers, but not with others or across URLs', () => {
+  it('is the same for all authenticated callers under Shared, but differs for anonymous ones and for other URLs', () => {
     expect(keyOf(requestBy(ANN), SHARED))
       .to.equal(keyOf(requestBy({ principal: '' }), SHARED))
       .and.not.be.oneOf([keyOf(requestBy({}), SHARED), keyOf(requestBy(ANN), SHARED, 'other')]);
@@ -104,7 +104,7 @@ describe('a requester', () => {
     ),
   ];
   for (const [index, [policy, caller, headers, header, consent]] of cases.entries())
-    it(`is ${header ? `personal because of ${header}` : 'anonymous'} (case ${index})`, () => {
+    it(`is ${header ? `personal because of ${header}` : 'anonymous'} with ${JSON.stringify({ headers, caller, policy })} (case ${index})`, () => {
       const requester = new Requester(
         requestBy(caller, headers),
         new RequesterRules({ ...CACHING_POLICY, ...policy }),
@@ -134,7 +134,7 @@ describe('a requester', () => {
       ['an API key and a service', joinCallers(KEY, SERVICE), false],
     ];
     for (const [name, caller, isShared, headers] of logins)
-      it(`${isShared ? 'shares' : 'does not share'} objects and series after ${name}`, () => {
+      it(`${isShared ? 'shares' : 'does not share'} cached responses and series with other users after authentication by ${name}`, () => {
         const [ann, bob] = ['ann', 'bob'].map((authorization) => {
           const exchange = requestBy(caller, { ...headers, authorization });
           const { consent } = new Requester(exchange, new RequesterRules(SHARED));
@@ -206,7 +206,7 @@ describe('a requester', () => {
   // A popular response is served on a path of its own.
   for (const hits of [0, 20])
     for (const control of ['max-age=60', 'public, max-age=60'])
-      it(`who has signed in gets the anonymous page only if it is public: "${control}" after ${hits} hits`, () => {
+      it(`that is authenticated gets the cached anonymous page only if it is public: "${control}" after ${hits} hits`, () => {
         const harness = new CacheHarness();
         const { route, backend } = harness.sendRequest(
           {},

@@ -45,15 +45,20 @@ describe('the storability check of RFC 9111', () => {
     { name: 'private', flat: cc('max-age=60, private'), word: 'private' },
     { name: 'Set-Cookie', flat: [...cc('max-age=60'), 'set-cookie', 'a=1'], word: 'set-cookie' },
     { name: 'Vary: *', flat: [...cc('max-age=60'), 'vary', 'a, *'], word: 'vary' },
-    { name: '206', flat: cc('max-age=60'), status: 206, word: 'status' },
-    { name: '304', flat: cc('max-age=60'), status: 304, word: 'status' },
-    { name: '103', flat: cc('max-age=60'), status: 103, word: 'status' },
-    { name: 'nothing to be fresh by', flat: [], word: 'no-lifetime' },
+    { name: 'status 206', flat: cc('max-age=60'), status: 206, word: 'status' },
+    { name: 'status 304', flat: cc('max-age=60'), status: 304, word: 'status' },
+    { name: 'status 103', flat: cc('max-age=60'), status: 103, word: 'status' },
+    { name: 'neither a lifetime nor a validator', flat: [], word: 'no-lifetime' },
     { name: 'max-age=0 without a validator', flat: cc('max-age=0'), word: 'zero-lifetime' },
     { name: 'Expires: 0', flat: ['expires', '0'], word: 'zero-lifetime' },
-    { name: 'Authorization', flat: cc('max-age=60'), authorized: true, word: 'authorization' },
     {
-      name: 'must-understand of an unknown status',
+      name: 'only max-age if the request had Authorization',
+      flat: cc('max-age=60'),
+      authorized: true,
+      word: 'authorization',
+    },
+    {
+      name: 'must-understand and an unknown status',
       flat: cc('max-age=60, must-understand'),
       status: 299,
       word: 'must-understand',
@@ -66,21 +71,21 @@ describe('the storability check of RFC 9111', () => {
       word,
     })),
     {
-      name: 'an error, whatever lifetime the policy gives',
+      name: 'status 500, whatever lifetime the policy gives',
       flat: [],
       status: 500,
       rules: { defaultTtlMs: 5_000, overrideTtlMs: 5_000 },
       word: 'no-lifetime',
     },
     {
-      name: 'a status that nobody may guess a lifetime for',
+      name: 'a status that is not heuristically cacheable',
       flat: ['x', 'y'],
       status: 202,
       rules: { heuristicPercent: 10, defaultTtlMs: 5_000 },
       word: 'temporary-status',
     },
     {
-      name: 'a negative response that is private',
+      name: 'private, even if its status has a negative TTL',
       flat: cc('private'),
       status: 404,
       rules: { negativeTtls: new Map([[404, 5]]) },
@@ -88,125 +93,143 @@ describe('the storability check of RFC 9111', () => {
     },
   ];
   for (const { name, word, ...rest } of refused) {
-    it(`refuses ${name}`, () => {
+    it(`does not store a response with ${name}`, () => {
       expect(assessed(rest)).to.equal(word);
     });
   }
 
   const stored: readonly (Case & { readonly terms: object })[] = [
-    { name: 'max-age', flat: cc('max-age=60'), terms: { lifetimeMs: 60_000, mustRevalidate: false } },
+    { name: 'for its max-age', flat: cc('max-age=60'), terms: { lifetimeMs: 60_000, mustRevalidate: false } },
     {
-      name: 's-maxage before max-age',
+      name: 'for its s-maxage rather than its max-age',
       flat: cc('max-age=5, s-maxage=60'),
       terms: { lifetimeMs: 60_000, mustRevalidate: true },
     },
     {
-      name: 'max-age before Expires',
+      name: 'for its max-age rather than until Expires',
       flat: [...cc('max-age=5'), 'expires', at(60_000)],
       terms: { lifetimeMs: 5_000 },
     },
     {
-      name: 'Expires by Date',
+      name: 'for the time from Date to Expires',
       flat: ['date', at(-10_000), 'expires', at(50_000)],
       terms: { lifetimeMs: 60_000 },
     },
-    { name: 'Expires without Date', flat: ['expires', at(50_000)], terms: { lifetimeMs: 50_000 } },
-    { name: 'a past Expires with a validator', flat: ['expires', at(-1), ...ETAG], terms: { lifetimeMs: 0 } },
+    { name: 'until Expires if it has no Date', flat: ['expires', at(50_000)], terms: { lifetimeMs: 50_000 } },
     {
-      name: 'no-cache with a validator',
+      name: 'with a past Expires and a validator, as stale',
+      flat: ['expires', at(-1), ...ETAG],
+      terms: { lifetimeMs: 0 },
+    },
+    {
+      name: 'with no-cache and a validator, for revalidation',
       flat: [...cc('no-cache'), ...ETAG],
       terms: { alwaysValidate: true, lifetimeMs: 0 },
     },
-    { name: 'no heuristics by default', flat: ['last-modified', at(-100_000)], terms: { lifetimeMs: 0 } },
     {
-      name: 'heuristics when enabled',
+      name: 'without a heuristic lifetime by default',
+      flat: ['last-modified', at(-100_000)],
+      terms: { lifetimeMs: 0 },
+    },
+    {
+      name: 'with a heuristic lifetime if that is enabled',
       flat: ['last-modified', at(-100_000)],
       rules: { heuristicPercent: 10 },
       terms: { lifetimeMs: 10_000 },
     },
     {
-      name: 'a guess of a day at most',
+      name: 'with a heuristic lifetime of at most a day',
       flat: ['last-modified', at(-100 * 86_400_000)],
       rules: { heuristicPercent: 10 },
       terms: { lifetimeMs: 86_400_000 },
     },
     {
-      name: 'by the default lifetime what has none',
+      name: 'for the default TTL if it has no lifetime',
       flat: [],
       rules: { defaultTtlMs: 5_000 },
       terms: { lifetimeMs: 5_000 },
     },
     {
-      name: 'by its own lifetime before the default one',
+      name: 'for its own lifetime rather than the default TTL',
       flat: cc('max-age=1'),
       rules: { defaultTtlMs: 5_000 },
       terms: { lifetimeMs: 1_000 },
     },
     {
-      name: 'by the overriding lifetime before its own',
+      name: 'for the override TTL rather than its own lifetime',
       flat: cc('max-age=0'),
       rules: { overrideTtlMs: 5_000 },
       terms: { lifetimeMs: 5_000 },
     },
     {
-      name: 'by CDN-Cache-Control before Cache-Control and Expires',
+      name: 'by CDN-Cache-Control rather than Cache-Control and Expires',
       flat: [...cc('no-store'), 'expires', at(-1), 'cdn-cache-control', 'max-age=60'],
       terms: { lifetimeMs: 60_000 },
     },
-    { name: 'public', flat: cc('max-age=60, public'), authorized: true, terms: { lifetimeMs: 60_000 } },
-    { name: 's-maxage', flat: cc('s-maxage=60'), authorized: true, terms: { lifetimeMs: 60_000 } },
     {
-      name: 'must-revalidate',
+      name: 'with public despite Authorization',
+      flat: cc('max-age=60, public'),
+      authorized: true,
+      terms: { lifetimeMs: 60_000 },
+    },
+    {
+      name: 'with s-maxage despite Authorization',
+      flat: cc('s-maxage=60'),
+      authorized: true,
+      terms: { lifetimeMs: 60_000 },
+    },
+    {
+      name: 'with must-revalidate despite Authorization',
       flat: cc('max-age=60, must-revalidate'),
       authorized: true,
       terms: { mustRevalidate: true, lifetimeMs: 60_000 },
     },
     {
-      name: 'private="Set-Cookie"',
+      name: 'without the header in private="Set-Cookie"',
       flat: [...cc('max-age=60, private="Set-Cookie"'), 'set-cookie', 'a'],
       terms: { withheld: ['set-cookie'] },
     },
     {
-      name: 'no-cache="Set-Cookie"',
+      name: 'without the header in no-cache="Set-Cookie"',
       flat: [...cc('max-age=60, no-cache="set-cookie"'), 'set-cookie', 'a'],
       terms: { withheld: ['set-cookie'], alwaysValidate: false },
     },
     {
-      name: 'must-understand over no-store',
+      name: 'with must-understand despite no-store',
       flat: cc('max-age=60, must-understand, no-store'),
       terms: { lifetimeMs: 60_000 },
     },
     {
-      name: 'an error with a lifetime of its own',
+      name: 'with status 404 for its own lifetime',
       flat: cc('max-age=60'),
       status: 404,
       terms: { lifetimeMs: 60_000, negative: false },
     },
     {
-      name: 'a negative response',
+      name: 'with status 404 for its negative TTL',
       flat: [],
       status: 404,
       rules: { negativeTtls: new Map([[404, 3_000]]) },
       terms: { lifetimeMs: 3_000, negative: true },
     },
     {
-      name: 'RFC 5861',
+      name: 'with its stale-while-revalidate and stale-if-error',
       flat: cc('max-age=1, stale-while-revalidate=2, stale-if-error=3'),
       terms: { staleWhileRevalidateMs: 2_000, staleIfErrorMs: 3_000 },
     },
     {
-      name: 'RFC 5861 beside s-maxage',
+      name: 'with its stale-while-revalidate despite s-maxage',
       flat: cc('s-maxage=1, stale-while-revalidate=2'),
       terms: { staleWhileRevalidateMs: 2_000, mustRevalidate: false },
     },
     {
-      name: 'must-revalidate over RFC 5861',
+      name: 'without its stale-if-error if it has proxy-revalidate',
       flat: cc('max-age=1, stale-if-error=3, proxy-revalidate'),
       terms: { staleIfErrorMs: 0, mustRevalidate: true },
     },
   ];
   for (const { name, terms, ...rest } of stored) {
-    it(`stores ${name}`, () => {
+    it(`stores a response ${name}`, () => {
       expect(assessed(rest)).to.deep.include(terms);
     });
   }
@@ -315,12 +338,12 @@ describe('the usability of a stored response', () => {
     ['max-age=60, stale-while-revalidate=5', 61_000, 'min-fresh=1', 'validate'],
   ];
   for (const [response, afterMs, request, want] of cases) {
-    it(`'${response}' after ${afterMs} ms for '${request}': ${want}`, () => {
+    it(`is "${want}" for '${response}' after ${afterMs} ms, if the request has Cache-Control '${request}'`, () => {
       expect(usabilityOf(stored(response), context(afterMs, request))).to.equal(want);
     });
   }
 
-  it('is limited by the current policy', () => {
+  it('ends at the maxTTL of the current policy', () => {
     expect(usabilityOf(stored('max-age=60'), context(9_999, '', 10_000))).to.equal('fresh');
     expect(usabilityOf(stored('max-age=60'), context(10_000, '', 10_000))).to.equal('validate');
   });

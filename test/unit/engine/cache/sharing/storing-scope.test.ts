@@ -10,7 +10,7 @@ type Settings = Partial<CachePolicy>;
 
 const PUBLIC = { headers: { 'cache-control': 'public, max-age=60' } };
 
-describe("an edit of a policy's storing scope", () => {
+describe('an edit of the policy settings that decide which responses are stored', () => {
   const edits: readonly (readonly [stricter: Settings, looser: Settings])[] = [
     [{}, { keyIgnoredHeaders: ['x-a'] }],
     [{ keyIgnoredHeaders: ['x-a'] }, { keyIgnoredHeaders: ['x-*'] }],
@@ -97,12 +97,12 @@ describe('the part of the cache key that identifies a rule', () => {
   const GET = { method: 'GET' } as const;
   const TENANT = { headers: [{ type: 'exact', name: 'x-tenant', value: 'a' }] } as const;
 
-  it('stays when a path is added with the same conditions', () => {
+  it('stays the same when a path with the same method and header matches is added', () => {
     for (const rest of [GET, TENANT])
       expect(ownerOf([match('/a', rest), match('/b', rest)])).to.equal(ownerOf([match('/a', rest)]));
   });
 
-  it('changes when a path gets other conditions', () => {
+  it('changes when the header matches of a path change', () => {
     expect(ownerOf([match('/a', TENANT), match('/b')])).not.to.equal(
       ownerOf([match('/a'), match('/b', TENANT)]),
     );

@@ -25,7 +25,7 @@ const changingTeam = (operation: 'set' | 'append') => ({
   requestHeaders: [{ operation, name: 'X-Team', value: 'a' }],
 });
 
-describe('the tenant of a query', () => {
+describe('the tenant (cache partition) of a time-series query', () => {
   const distinct: Readonly<Record<string, (value: string) => Query>> = {
     'the principal': (principal) => ({ caller: { principal } }),
     'the principal, if the identity names only a group': (user) => ({
@@ -84,7 +84,7 @@ describe('the tenant of a query', () => {
       expect(tenantOf({ caller, headers }).tenant?.headers).to.deep.equal(Object.entries(headers));
     });
 
-  it('lists the headers by name, without those that the policy sets', () => {
+  it('lists its other key headers sorted by name, and omits those that the policy sets', () => {
     const { tenant } = tenantOf({
       headers: { b: '2', z: '3', a: '1', 'x-team': 'b' },
       host: 'b.test',
