@@ -49,11 +49,11 @@ concepts/policies.md:
 concepts/request-handling.md:
   Filters run in the order listed:
     - ExternalAuth authorizes the header that an earlier modifier has set
-    - a rewrite of a policy does not undo what a listed filter sets for ExternalAuth
+    - ExternalAuth sees the header that a TricksterFilter in the rule's `filters` sets
   A client cannot supply an identity:
     - a client cannot supply an identity
   checks the edits of `Early` policies:
-    - no edit of a policy escapes ExternalAuth
+    - ExternalAuth has checked every policy edit that reaches the backend
     - run each step once, in the order of the table
 reference/step-order.md:
   must allow both requests:
@@ -61,7 +61,7 @@ reference/step-order.md:
     - ExternalAuth checks a header that it both receives and returns
     - ExternalAuth checks the edits of a filter that is attached twice
   always run before the snippets, header ACLs, authentication services and filters of a less trusted owner:
-    - can neither skip it nor read the key that it removes
+    - can neither skip the filter nor read the header that it removes
     - by denying the request
   The steps of the rule see no identity:
     - identity header before the ExternalAuth of a backendRef
@@ -98,7 +98,7 @@ getting-started/standalone.md:
 guides/geoip.md:
   a restriction fails closed:
     - fails closed without a usable database
-    - closes restricted routes, and still removes the headers
+    - fails closed on routes that depend on the location
 guides/advise.md:
   What is never suggested:
     - suggests nothing where responses differ between clients
@@ -201,7 +201,7 @@ reference/filters.md:
   Reach another filter:
     - shares nothing between filters
   A failed call fails its request:
-    - fails one request closed in each function and at each limit
+    - fails only the current request, with 500 if a hook throws
   expensive requests cannot make cheap requests fail:
     - still serves its ordinary calls
 reference/ingress-nginx-annotations.md:

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import { AccessFixture, BASIC, passwordOf } from '../../support/access/access-fixture.js';
 
-describe('API keys', () => {
+describe('API key authentication', () => {
   const fixture = new AccessFixture();
   let fetches = 0;
 
@@ -69,7 +69,7 @@ describe('API keys', () => {
     expect(await get('broken', key(' '))).to.equal(500);
   });
 
-  it('reads and removes the key in each location', async () => {
+  it('reads the key from Authorization, the query or a cookie, and removes it before the backend', async () => {
     const ann = { url: '/', caller: 'ann' };
     expect(await get('other', { authorization: 'Bearer key-a' })).to.deep.equal(ann);
     expect(await get('other', { authorization: 'key-a' })).to.deep.equal(ann);
@@ -104,19 +104,19 @@ describe('API keys', () => {
     expect(await get('metered', { authorization: 'ApiKey key-b' })).to.include({ caller: 'bob' });
   });
 
-  it('can be one of several methods', async () => {
+  it('accepts either a key or a password with satisfy: any', async () => {
     expect(await get('either', passwordOf('bob'))).to.deep.equal({ url: '/' });
     expect(await get('either', { authorization: 'Bearer key-b' })).to.include({ caller: 'bob' });
     expect(await get('either', { authorization: 'Bearer key-c' })).to.equal(401);
   });
 
-  it('counts all keys of a caller towards one limit', async () => {
+  it('counts all keys of one caller towards the same rate limit by user', async () => {
     expect(await get('limited', key('key-a'))).to.include({ caller: 'ann' });
     expect(await get('limited', key('key-a2'))).to.equal(429);
     expect(await get('limited', key('key-b'))).to.include({ caller: 'bob' });
   });
 
-  it('keeps callers apart in the cache', async () => {
+  it("never serves one caller's cached response to another, and caches per caller under PerUser", async () => {
     for (const [route, expected] of [
       ['uncached', 3],
       ['cached', 2],

@@ -151,7 +151,7 @@ describe('a rate limit with count: Backend', function () {
     });
   }
 
-  it('never stores the RateLimit headers of the client that has fetched', async () => {
+  it('does not serve the RateLimit headers of the first client with a cache hit', async () => {
     expect((await get('pages', '/headers', 'first')).headers['ratelimit']).to.include(';r=2;');
     expect((await get('pages', '/headers', 'second')).headers).not.to.have.any.keys(
       'ratelimit',
@@ -159,7 +159,7 @@ describe('a rate limit with count: Backend', function () {
     );
   });
 
-  it('serves stale-if-error to the limited client alone', async () => {
+  it('serves a stale-if-error response to a client over the limit, while other clients still reach the backend', async () => {
     const path = '/stale-error?control=max-age=60,stale-if-error=600';
     await get('pages', path, 'error');
     expect((await get('pages', path, 'crawler')).body).to.equal('v1');
@@ -167,7 +167,7 @@ describe('a rate limit with count: Backend', function () {
     expect((await get('pages', path, 'error')).body).to.equal('v2');
   });
 
-  it('responds with 429 instead of a response that must be revalidated', async () => {
+  it('responds with 429 to a client over the limit if the stale response has must-revalidate', async () => {
     const path = '/stale-strict?control=s-maxage=60,stale-if-error=600,must-revalidate';
     await get('pages', path, 'strict');
     expect((await get('pages', path, 'crawler')).status).to.equal(429);
@@ -182,7 +182,7 @@ describe('a rate limit with count: Backend', function () {
     expect(await inTurn(2, (index) => get('pages', `/refresh-${index}`, 'refresh'))).to.equal('200 429');
   });
 
-  it('counts collapsed requests only if they fetch', async () => {
+  it('counts a collapsed request only if it needs its own backend request', async () => {
     expect(await atOnce(12, () => get('pages', '/shared?ms=100', 'shared'))).to.deep.equal({ 200: 12 });
     expect(await atOnce(12, () => get('mirror', '/own?ms=100&control=private', 'own'))).to.deep.equal({
       200: 3,
@@ -190,7 +190,7 @@ describe('a rate limit with count: Backend', function () {
     });
   });
 
-  it('keeps collapsing the requests of others beside a limited client', async () => {
+  it('still collapses the requests of other clients while a client over the limit requests the same URL', async () => {
     const [, others] = await Promise.all([
       atOnce(10, () => get('pages', '/mixed?ms=100', 'crawler')),
       atOnce(10, (index) => get('pages', '/mixed?ms=100', `mixed ${index}`)),
@@ -203,7 +203,7 @@ describe('a rate limit with count: Backend', function () {
     expect(await inTurn(3, (index) => get('both', `/b${index}`, 'b'))).to.equal('200 200 429');
   });
 
-  it('counts under the key from before a header edit', async () => {
+  it("counts by the client's header value, although a RequestHeaderModifier removes the header", async () => {
     expect(await atOnce(5, (index) => get('edit', `/edit-${index}`, `edit ${index}`))).to.deep.equal({
       200: 5,
     });
@@ -218,7 +218,7 @@ describe('a rate limit with count: Backend', function () {
     expect((await first).status).to.equal(200);
   });
 
-  it('counts retries once', async () => {
+  it('counts a request once, however often it is retried', async () => {
     expect(await inTurn(4, (index) => get('retry', `/flaky-${index}`, 'a'))).to.equal('200 200 200 429');
   });
 
@@ -234,7 +234,7 @@ describe('a rate limit with count: Backend', function () {
     );
   });
 
-  it('sends a sliced response whole, or refuses it', async () => {
+  it('counts a download of several slices once, and responds with 429 over the limit unless the range is cached', async () => {
     const range = (client: string, bytes: string): Promise<TestResponse> =>
       get('pages', '/large', client, { headers: { range: `bytes=${bytes}` } });
     await range('slices', '0-99');
@@ -265,7 +265,7 @@ describe('a rate limit with count: Backend', function () {
     expect((await get('checked', rangeQuery('other'), 'a')).headers['ratelimit']).to.include(';r=1;');
   });
 
-  it('serves stored time series, and refuses missing steps to the limited client alone', async () => {
+  it('serves cached time series to a client over the limit, and responds with 429 only to that client if points are missing', async () => {
     expect(await atOnce(6, () => get('series', rangeQuery('crawled0'), 'crawler'))).to.deep.equal({ 200: 6 });
     for (const path of [
       rangeQuery('crawled0', 90),

@@ -191,7 +191,7 @@ describeOverProtocols('the cache behind access controls', function (protocol) {
     ['unnamed-peruser', 'max-age=600', 'miss miss miss'],
     ['bearer-shared', 'max-age=600', 'miss hit hit'],
   ] as const)
-    it(`${route} with ${control}: ann, bob and ann get ${expected}`, async () => {
+    it(`gives ann, bob and ann again "${expected}" for ${control} on the route ${route} (login method and key.authenticated)`, async () => {
       const results = [];
       for (const user of ['ann', 'bob', 'ann']) {
         const given = METHODS[route.replace(/-.*/, '')]?.credentials(user);

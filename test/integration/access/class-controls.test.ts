@@ -9,7 +9,7 @@ import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 const [CLASS, POOL] = BASIC_OBJECTS;
 const PARAMETERS = { name: 'controls', namespace: 'trickster-gateway' };
 
-describe('the controls that a class references', () => {
+describe('the IP ACL, rate limiter and error pages in the parameters of a GatewayClass', () => {
   const app = new FixtureService('app', [
     ({ url, socket }, response) => (url === '/broken' ? socket.destroy() : response.end('app')),
   ]);

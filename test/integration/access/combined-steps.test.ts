@@ -53,7 +53,7 @@ function addServices(fixture: AccessFixture, got = new Map<string, IncomingHttpH
   for (const [name, source] of Object.entries(SOURCES)) fixture.filter(name, source);
 }
 
-describe('three features on one rule', function () {
+describe('a rule that combines authentication with TricksterFilters, rewrites or limits', function () {
   this.timeout(120_000);
   const fixture = new AccessFixture();
   const got = new Map<string, IncomingHttpHeaders>();
@@ -210,7 +210,7 @@ describe('three features on one rule', function () {
     expect(got.get('app')).to.include({ 'x-group': 'staff' });
   });
 
-  it('a rewrite of a policy does not undo what a listed filter sets for ExternalAuth', async () => {
+  it("ExternalAuth sees the header that a TricksterFilter in the rule's `filters` sets, although a policy's rewrite deletes it", async () => {
     expect((await send('cleared')).status).to.equal(403);
   });
 
@@ -219,24 +219,24 @@ describe('three features on one rule', function () {
     expect((await send('twice-modified')).status).to.equal(403);
   });
 
-  it('a filter that is attached twice moves no other filter in front of ExternalAuth', async () => {
+  it("if a filter is both in a policy and listed before ExternalAuth, the policy's other filters still see the verified identity", async () => {
     expect((await send('twice-other')).status).to.equal(200);
     expect(got.get('app')).to.include({ 'x-checked': 'ann' });
   });
 
-  it("no filter or limit trusts the client's identity header before the ExternalAuth of a backendRef", async () => {
+  it('a filter or rate limit that reads an identity header before the ExternalAuth of a backendRef fails closed with 500', async () => {
     for (const name of ['ref-filter', 'ref-limit']) expect((await send(name)).status, name).to.equal(500);
     expect((await send('ref-other')).status).to.equal(200);
   });
 
-  it('a mirror gets the identity header that the rule sets', async () => {
+  it("a mirror gets the identity header from the rule's modifier, and the backend gets the one from its backendRef's ExternalAuth", async () => {
     await send('ref-mirror');
     await until(() => got.has('mirror'));
     expect(got.get('mirror')).to.include({ 'x-user': 'bot' });
     expect(got.get('app')).to.include({ 'x-user': 'ann' });
   });
 
-  it("a route cannot read the key of the Gateway's filter by denying the request", async () => {
+  it("a route cannot read a header that the Gateway's filter deletes by denying the request and reading it in a response step", async () => {
     const { status, headers } = await send('keep');
     expect([status, headers['x-kept']]).to.deep.equal([403, 'none']);
     const denied = await send('keep-snippet');
@@ -249,7 +249,7 @@ describe('three features on one rule', function () {
     expect(got.get('mirror')).to.include({ url: '/key' }).and.not.have.property('x-key');
   });
 
-  it('explain prints the filters of listeners and backendRefs, and what else ExternalAuth checks', () => {
+  it('explain lists the ExternalAuth of listeners and backendRefs, and the filters whose edits ExternalAuth also checks', () => {
     expect(explained.get('set')?.[0]).to.equal('ExternalAuth (ListenerSet shop/set, listener http)');
     expect(explained.get('ref-other')?.at(-1)).to.equal('ExternalAuth (backendRef Service/shop/app/80)');
     expect(explained.get('hidden')?.at(-1)).to.match(
@@ -258,7 +258,7 @@ describe('three features on one rule', function () {
   });
 });
 
-describe('edits in front of the ExternalAuth of another rule', function () {
+describe('a request whose escaped or rewritten path matches another rule with edits before ExternalAuth', function () {
   this.timeout(120_000);
   const fixture = new AccessFixture();
   const send = (name: string, path: string) =>
@@ -317,7 +317,7 @@ describe('edits in front of the ExternalAuth of another rule', function () {
     expect((await send('escaped-shared', '/admin%2Fx')).status).to.equal(403);
   });
 
-  it('an escaped path or a changed URL is left to ExternalAuth if the edits do not affect its request', async () => {
+  it('is allowed or denied by that ExternalAuth if the edits do not change what the service receives', async () => {
     for (const [name, path] of [
       ['tagged', '/move'],
       ['tagged', '/admin%2Fx'],
@@ -328,7 +328,7 @@ describe('edits in front of the ExternalAuth of another rule', function () {
     }
   });
 
-  it("the open rule's rewrite does not undo the protected rule's filter", async () => {
+  it("gets 403 if the protected rule's filter sets a denied header, although the open rule's rewrite deletes that header", async () => {
     expect((await send('escaped-open', '/admin%2Fx')).status).to.equal(403);
   });
 });
@@ -395,11 +395,11 @@ describe('an API key that ExternalAuth checks', function () {
 
   after(() => fixture.stop());
 
-  it("identifies the user, also if a policy replaces it with the backend's", async () => {
+  it('identifies the user, even if a policy replaces it with a key for the backend', async () => {
     for (const name of ['filter-sets', 'cache-sets']) expect(await send(name), name).to.equal('ann,backend');
   });
 
-  it("is needed for the response of a policy's filter, wherever ExternalAuth is listed", async () => {
+  it("is required before a policy's filter may respond, wherever ExternalAuth is in the rule's filters", async () => {
     for (const [name, body] of Object.entries({ second: 'page', first: 'page', personal: 'ann' }))
       expect([await send(name, {}), await send(name)], name).to.deep.equal([401, body]);
   });
@@ -409,12 +409,12 @@ describe('an API key that ExternalAuth checks', function () {
       expect([await send(name), calls], name).to.deep.equal(['ann,', 1]);
   });
 
-  it('is checked both before and after an edit that was meant for the service', async () => {
+  it('is still required from the client if a rewrite or listed filter sets another key, which then determines the identity', async () => {
     for (const name of ['rewrite-sets', 'twice'])
       expect([await send(name, {}), await send(name)], name).to.deep.equal([401, 'backend,backend']);
   });
 
-  it('gives an identity that a rewrite after a TricksterFilter can remove for the backend', async () => {
+  it('reaches the backend without the identity header if a rewrite after a TricksterFilter deletes that header', async () => {
     expect(await send('no-user')).to.equal(',ann');
   });
 });

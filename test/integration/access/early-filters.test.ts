@@ -30,7 +30,7 @@ const FILTERS = {
   tenant: `url.searchParams.set('tenant', headers.get('x-tenant') ?? 'ann');`,
 };
 
-describe('guards that run before a rewrite or an authentication', function () {
+describe('a TricksterFilter or rate limit on a rule that also rewrites or authenticates', function () {
   this.timeout(60_000);
   const fixture = new AccessFixture();
 
@@ -102,47 +102,47 @@ describe('guards that run before a rewrite or an authentication', function () {
 
   after(() => fixture.stop());
 
-  it('decide by the header of a later gRPC service, and not by a forged one', async () => {
+  it("a filter decides by the identity header from a later gRPC ExternalAuth, and not by the client's forged value", async () => {
     expect([await get('grpc', '/api', { 'x-user': 'admin' }), await get('grpc')]).to.deep.equal([403, '/']);
   });
 
-  it('see the identity header of a later service when they iterate over all headers', async () => {
+  it('a filter that iterates over all headers sees the identity header from a later ExternalAuth', async () => {
     expect([await get('listing'), await get('listing', '/', { 'x-team': 'red' })]).to.deep.equal([403, 403]);
   });
 
   for (const flag of ['last', 'break'])
-    it(`check the path of a route's rewrite with ${flag}`, async () => {
+    it(`a ListenerSet's filter checks the path that results from "rewrite … ${flag}" in a route's snippet`, async () => {
       expect([await get(flag, '/en/api/admin'), await get(flag, '/en/a')]).to.deep.equal([403, '/a']);
     });
 
-  it("do not bypass the locations of a route's snippet by changing the path", async () => {
+  it("a ListenerSet's filter that changes the path cannot bypass a denying location in a route's snippet", async () => {
     expect([await get('prefix', '/admin'), await get('prefix', '/closed')]).to.deep.equal([403, 500]);
   });
 
-  it('change the URL once', async () => {
+  it(`a ListenerSet's filter changes the URL only once, even if a route's snippet rewrites it with "last"`, async () => {
     expect([await get('prefix', '/a'), await get('prefix', '/old?q')]).to.deep.equal([
       '/v1/a?v=1',
       '/v1/new?q&v=1',
     ]);
   });
 
-  it('of a policy see the path before a URLRewrite that precedes ExternalAuth', async () => {
+  it("a policy's filter sees the client's path, although a URLRewrite precedes ExternalAuth", async () => {
     expect([await get('policy', '/api/admin'), await get('policy', '/api/a')]).to.deep.equal([403, '/a']);
   });
 
-  it('let a filter change the query after a URLRewrite, unless another rule guards that query', async () => {
+  it('a filter may change the query after a URLRewrite, but gets 500 if the new query matches another rule with ExternalAuth', async () => {
     expect(await get('query', '/api/a')).to.equal('/a?tenant=ann');
     expect(await get('query', '/api/a', { 'x-tenant': 'root' })).to.equal(500);
   });
 
   for (const name of ['modified', 'filtered'])
-    it(`count a rate limit by a header that is removed before a gRPC service: ${name}`, async () => {
+    it(`a rate limit counts by the client's header, although it is removed before a gRPC ExternalAuth: ${name}`, async () => {
       const results = [];
       for (const key of ['a', 'b', 'a']) results.push(await get(name, '/', { 'x-key': key }));
       expect(results).to.deep.equal(['/', '/', 429]);
     });
 
-  it('count a rate limit by a verified header before a modifier removes it, or by a header of ExternalAuth after its call', async () => {
+  it('a rate limit counts by the verified header, both if a modifier removes it and if ExternalAuth sets it', async () => {
     const results = [];
     for (const name of ['user', 'team'])
       for (const user of ['ann', 'bob', 'ann'])

@@ -29,7 +29,7 @@ describe('allowedResponseHeaders of an ExternalAuth filter', function () {
   before(() => gateway.start());
   after(() => gateway.stop());
 
-  it('copies nothing if it is empty', async () => {
+  it("copies no header of the service's response to the backend if it is not set", async () => {
     const { body } = await gateway.send({ host: 'empty.test' });
     expect(JSON.parse(body))
       .to.include({ host: 'empty.test' })
@@ -41,7 +41,7 @@ describe('allowedResponseHeaders of an ExternalAuth filter', function () {
     expect(JSON.parse(body)).to.include({ 'x-role': 'admin' }).and.not.have.property('x-hop');
   });
 
-  it('fails closed if it lists a control header', async () => {
+  it('responds with 500 if it lists a protocol header such as Expect', async () => {
     expect((await gateway.send({ host: 'control.test' })).status).to.equal(500);
   });
 });
@@ -68,7 +68,7 @@ describe('validate, for ExternalAuth filters', () => {
   }
 
   for (const [path, at] of Object.entries(LOCATIONS)) {
-    it(`points at ${path} if it copies no headers`, () => {
+    it(`warns if allowedResponseHeaders is not set in ${path}, and adds a note if it is empty`, () => {
       const lineAbout = (names?: readonly string[]): string | undefined =>
         validate(at(filter(names)))
           .text.split('\n')
@@ -78,7 +78,7 @@ describe('validate, for ExternalAuth filters', () => {
       expect(lineAbout(['X-User'])).to.equal(undefined);
     });
 
-    it(`rejects control headers and invalid names in ${path}`, () => {
+    it(`rejects protocol headers and invalid names in the allowedResponseHeaders of ${path}`, () => {
       const names = ['Content-Length', 'TE', 'host', 'HTTP2-Settings', ':authority', 'X User'];
       const { text, exitCode } = validate(at(filter(['X-User', ...names])));
       expect(text).to.include(`remove ${names.map((name) => `"${name}"`).join(', ')}`);

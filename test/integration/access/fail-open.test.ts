@@ -56,7 +56,7 @@ describeOverProtocols('an authentication service that fails open', (protocol) =>
     for (const service of [...services, halfDown]) service.stop();
   });
 
-  it('admits nobody while some requests keep ending its shared HTTP/2 connection', async () => {
+  it('allows no request while some requests keep breaking the shared HTTP/2 connection to the service', async () => {
     isDown = false;
     const client = async (index: number): Promise<void> => {
       const headers = index % 3 === 0 ? {} : { 'x-fatal': '1' };
@@ -66,7 +66,7 @@ describeOverProtocols('an authentication service that fails open', (protocol) =>
     await Promise.all(Array.from({ length: 9 }, (_, index) => client(index)));
   });
 
-  it('admits the requests whose check reaches a failing endpoint', async () => {
+  it('allows every request while one of two endpoints of the service responds with 503', async () => {
     for (let round = 0; round < 10; round++)
       expect((await fixture.send({ host: 'half.test' })).status).to.equal(200);
   });
@@ -77,7 +77,7 @@ describeOverProtocols('an authentication service that fails open', (protocol) =>
     const statusOf = async (request: object): Promise<number> =>
       (await fixture.send({ host: `${name}.test`, ...request })).status;
 
-    it(`admits a request that it cannot read over ${name} only in an outage`, async () => {
+    it(`allows a request whose headers the service cannot read over ${name} only while the service is down`, async () => {
       for (isDown of [false, true]) {
         for (const [title, headers] of Object.entries(UNUSUAL))
           for (const isHttp2 of [false, true])

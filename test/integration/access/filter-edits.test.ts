@@ -59,7 +59,7 @@ const CASES = `export function onRequest(request) {
   if (name === 'query') query.set('q', '1');
 }`;
 
-describe("the edits of a Gateway's filter", function () {
+describe("the request edits of a TricksterFilter in a Gateway's policy", function () {
   this.timeout(60_000);
   const fixture = new AccessFixture();
   const got = new Map<string, object>();
@@ -151,27 +151,27 @@ describe("the edits of a Gateway's filter", function () {
     ['external', 'anonymous'],
     ['pages', 'keep'],
   ] as const)
-    it(`include a value that the precheck has removed: ${name}`, async () => {
+    it(`may keep or set a value that the filter's precheck had removed, once the user is authenticated: ${name}`, async () => {
       await send(route, '/a?owner=ann', { ...passwordOf('ann'), 'x-case': name, 'x-owner': 'ann' });
       expect(got.get('app')).to.include({ url: '/v1/a?owner=ann', 'x-owner': 'ann' });
     });
 
-  it('fail closed if they keep a value that ExternalAuth has not seen', async () => {
+  it('cause a 500 if the filter keeps a value that its precheck had hidden from ExternalAuth', async () => {
     expect(await send('external', '/a?owner=bob', { 'x-case': 'keep', 'x-owner': 'bob' })).to.equal(500);
   });
 
   for (const name of ['modifier', 'defaults'])
-    it(`do not hide from ExternalAuth that the rule sets the same value: ${name}`, async () => {
+    it(`do not hide a header from ExternalAuth if one of the rule's filters sets the same value: ${name}`, async () => {
       await send(name, '/a', { 'x-case': 'role', 'x-role': 'guest' });
       expect(got.get('login')).to.include({ 'x-role': 'admin' });
     });
 
-  it('start from the query in its original order', async () => {
+  it('are made on the query in its original order, although the precheck had removed a parameter', async () => {
     expect(await send('snippet', '/en/a?key=1&f=a', { 'x-case': 'signed' })).to.equal(200);
   });
 
   for (const name of ['header', 'query'])
-    it(`do not remove the key of a route's rate limit: ${name}`, async () => {
+    it(`do not affect a route's rate limit, which still counts by the value that the filter deletes: ${name}`, async () => {
       const statuses = [];
       for (const key of ['a', 'b', 'a']) statuses.push(await send(name, `/a?key=${key}`, { 'x-key': key }));
       expect(statuses).to.deep.equal([200, 200, 429]);
@@ -199,26 +199,26 @@ describe("the edits of a Gateway's filter", function () {
     expect(await send('snippet', '/a?ban=1')).to.equal(403);
   });
 
-  it("are checked by a listed filter before a policy's rewriter, which a modifier overrides", async () => {
+  it("are visible to a filter in the rule's `filters`, before a policy's requestRewriter changes the path again", async () => {
     expect([await send('listed', '/admin'), await send('rewriter', '/admin')]).to.deep.equal([403, 403]);
     await send('rewriter');
     expect(got.get('app')).to.include({ url: '/v2/a', host: 'b.test', 'x-role': 'admin' });
   });
 
-  it("hide a key from the error page of a route's login, whose user the filter still knows", async () => {
+  it("hide a deleted header from the error page of a route's login, and the filter still sees the authenticated user", async () => {
     await send('pages');
     expect(got.get('other')).not.to.have.property('x-key');
     expect(await send('pages', '/a', { ...passwordOf('ann'), 'x-named': '1' })).to.equal(200);
   });
 
-  it('reach a mirror, unlike the headers for proxy_pass', async () => {
+  it('reach a mirror, which does not get the headers that a snippet sets for proxy_pass', async () => {
     await send('mirror', '/v1');
     await until(() => got.has('other'));
     expect(got.get('app')).to.include({ 'x-secret': 's' });
     expect(got.get('other')).to.include({ 'x-tenant': 'ann' }).and.not.have.property('x-secret');
   });
 
-  it('reach proxy_pass together with the verified identity', async () => {
+  it("reach the backend of a snippet's proxy_pass, together with the verified identity", async () => {
     await send('identity', '/v1', { 'x-user': 'admin' });
     expect(got.get('app')).to.include({ 'x-tenant': 'ann', 'x-user': 'ann' });
   });

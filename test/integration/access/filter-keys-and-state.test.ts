@@ -73,7 +73,7 @@ describe('the state and cache key URL of a TricksterFilter', () => {
     expect((await ann).headers).to.include({ 'x-user': 'ann', 'x-peek': 'null' });
   });
 
-  it('limits the size of the state', async () => {
+  it('responds with 500 if the state exceeds its size limit', async () => {
     expect((await send('state', '/large')).status).to.equal(500);
   });
 
@@ -100,7 +100,7 @@ describe('the state and cache key URL of a TricksterFilter', () => {
     expect((await send('location', '/', { headers: { 'x-key': '/admin' } })).status).to.equal(500);
   });
 
-  it('keeps in the key what other steps put into the URL', async () => {
+  it('keeps a query parameter in the cache key if an earlier or later filter adds it', async () => {
     for (const name of ['earlier', 'later']) {
       const of = (tenant: string) => get(name, '/', { 'x-key': '/', 'x-tenant': tenant });
       expect(await of('a'))

@@ -177,7 +177,7 @@ describeOverProtocols('TricksterFilter', function (protocol) {
   after(() => fixture.stop());
 
   if (protocol === 'TCP') {
-    it('is named by explain', async () => {
+    it('is listed in the output of explain', async () => {
       const url = encodeURIComponent(`http://device.test:${fixture.httpPort}/`);
       const response = await fetch(`http://127.0.0.1:${fixture.managementPort}/trickster/explain?url=${url}`);
       expect(await response.text()).to.contain('TricksterFilter shop/device');
@@ -209,7 +209,7 @@ describeOverProtocols('TricksterFilter', function (protocol) {
         (await echoed(name, path, { headers: first })).serial ===
         (await echoed(name, path, { headers: second })).serial;
 
-      it('adds to the cache key, and changes the headers of hits', async () => {
+      it('can add a device class to the cache key, and change the headers of cache hits', async () => {
         const path = '/?h.cache-control=max-age=60';
         expect(
           await isShared('device', path, { 'user-agent': 'Mobi 1' }, { 'user-agent': 'Mobi 2' }),
@@ -219,7 +219,7 @@ describeOverProtocols('TricksterFilter', function (protocol) {
         expect([headers['cache-status'], headers.vary]).to.match(/hit.*,User-Agent$/);
       });
 
-      it('adds to the key of a time series', async () => {
+      it('can add a device class to the cache key of a time series', async () => {
         const end = Math.floor(Date.now() / 60_000) * 60 - 3600;
         const path = `/api/v1/query_range?query=up&start=${end - 600}&end=${end}&step=60`;
         // Each of the two workers remembers the queries that it has seen.
@@ -229,7 +229,7 @@ describeOverProtocols('TricksterFilter', function (protocol) {
         }
       });
 
-      it('removes the entries of all its keys after an unsafe request', async () => {
+      it('has the entry under its added cache key invalidated by a POST from another device class', async () => {
         const path = '/changed?h.cache-control=max-age=60';
         const phone = { headers: { 'user-agent': 'Mobi' } };
         const { serial: stored } = await echoed('device', path, phone);
@@ -331,7 +331,7 @@ describeOverProtocols('TricksterFilter', function (protocol) {
         expect((await send('denied')).headers).not.to.have.property('x-peek');
       });
 
-      it('also edits the stale response that is served after it has failed on a new one', async () => {
+      it('runs onResponse on the stale response that is served after onBackendResponse has thrown', async () => {
         const path = '/?h.cache-control=max-age=1,stale-if-error=999&h.age=5&h.etag=%221%22&h.x-internal=1';
         const { body: stored } = await send('stale', path);
         const { body, headers } = await send('stale', path, { headers: { 'x-fail': '1' } });
@@ -360,12 +360,12 @@ describeOverProtocols('TricksterFilter', function (protocol) {
         expect((await send('location', '/?to=/admin')).status).to.equal(500);
       });
 
-      it('sets a path that a later prefix rewrite changes only if the prefix still matches', async () => {
+      it('has its new path changed by a later ReplacePrefixMatch only if the prefix still matches', async () => {
         expect((await echoed('prefix', '/old?to=/old/a')).url).to.match(/^\/new\/a\?/);
         expect((await echoed('prefix', '/old?to=/old../a')).url).to.match(/^\/old\.\.\/a\?/);
       });
 
-      it('sets the lifetime of a response that is stored for one user, and keeps it from a CDN', async () => {
+      it('sets the lifetime of a response under PerUser, without making it cacheable for a CDN', async () => {
         const [ann, bob] = [passwordOf('ann'), passwordOf('bob')];
         expect(await isShared('per-user', '/', ann)).to.equal(true);
         expect(await isShared('per-user', '/', ann, bob)).to.equal(false);
@@ -374,7 +374,7 @@ describeOverProtocols('TricksterFilter', function (protocol) {
         expect(await isShared('nameless', '/', ann, bob)).to.equal(false);
       });
 
-      it("applies to other spellings of its path, and does not bypass another rule's guard through such a spelling", async () => {
+      it("also runs for its path with a doubled slash, and cannot use such a path to bypass another rule's login", async () => {
         expect((await send('move', '//signed')).status).to.equal(403);
         expect((await send('move', '//admin?to=/open')).status).to.equal(401);
       });
@@ -433,7 +433,7 @@ describeOverProtocols('TricksterFilter', function (protocol) {
         expect((await send('refresh', path)).headers['x-seen']).to.equal('a/b');
       });
 
-      it('fails one request closed in each function and at each limit', async () => {
+      it('fails only the current request, with 500 if a hook throws and with 503 at the CPU or memory limit', async () => {
         for (const [path, status] of Object.entries({
           request: 500,
           backend: 500,

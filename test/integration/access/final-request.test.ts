@@ -39,7 +39,7 @@ function createFixture() {
   return { fixture, copiesUpTo, get };
 }
 
-describe('the request that the steps produce', function () {
+describe('the outgoing request after filters, rewrites and snippets', function () {
   this.timeout(60_000);
   const { fixture, copiesUpTo, get } = createFixture();
   const issuer = new TestIssuer();
@@ -138,7 +138,7 @@ describe('the request that the steps produce', function () {
     });
   }
 
-  it("goes to the route's own backend with the changes of the route", async () => {
+  it("keeps the route's URL edits if the ListenerSet's snippet does not proxy it", async () => {
     expect((await get('owner', '/own')).body).to.equal('/own/admin?admin=1&all=1');
   });
 
@@ -157,7 +157,7 @@ describe('the request that the steps produce', function () {
       .and.not.have.any.keys('x-rule', 'x-key', 'x-proxy');
   });
 
-  it('goes to no mirror if a later step denies it', async () => {
+  it('is not mirrored if a later ExternalAuth denies it', async () => {
     for (const path of ['/other', '/allowed']) await get('denied', path);
     expect(await copiesUpTo('denied', '/allowed')).to.have.length(1);
   });
@@ -168,7 +168,7 @@ describe('the request that the steps produce', function () {
   });
 });
 
-describeWithModSecurity('the firewall and the other recipients of a request', () => {
+describeWithModSecurity('the firewall on a route with a mirror or an error page Service', () => {
   const { fixture, copiesUpTo, get } = createFixture();
   const waf = {
     coreRuleSet: false,
@@ -192,7 +192,7 @@ describeWithModSecurity('the firewall and the other recipients of a request', ()
 
   after(() => fixture.stop());
 
-  it('keeps the exclusion of a rewritten path, and inspects the copy that has another path', async () => {
+  it('keeps the exclusion of a rewritten path for the backend, but blocks the mirrored request, which has the original path', async () => {
     const body = `a=${'b'.repeat(100_000)}`;
     const form = { method: 'POST', headers: { 'content-type': 'application/x-www-form-urlencoded' } };
     expect((await get('excluded', '/old', { ...form, body: `${body}marker` })).status).to.equal(200);
@@ -200,13 +200,13 @@ describeWithModSecurity('the firewall and the other recipients of a request', ()
     expect((await copiesUpTo('excluded', '/clean')).map((copy) => copy.body === body)).to.deep.equal([true]);
   });
 
-  it('inspects the headers that are set after a mirror', async () => {
+  it('blocks an attack in a header that proxy_set_header adds after the mirror step', async () => {
     expect((await get('late', '/?rest=er')).status).to.equal(403);
     await get('late', '/clean');
     expect(await copiesUpTo('late', '/clean')).to.have.length(1);
   });
 
-  it('serves cache hits and purges whose copies are blocked', async () => {
+  it('serves a cache hit or a purge although it blocks the mirrored request', async () => {
     for (const request of [{}, { headers: { 'x-note': 'marker' } }, { method: 'PURGE' }])
       expect((await get('cached', '/a', request)).status).to.equal(200);
     await get('cached', '/last');
@@ -214,7 +214,7 @@ describeWithModSecurity('the firewall and the other recipients of a request', ()
     expect(await copiesUpTo('cached', '/last')).to.have.length(2);
   });
 
-  it('shows an error page service nothing of a blocked request', async () => {
+  it('sends the error page Service neither the URL nor the header values of a blocked request', async () => {
     const headers = { accept: 'application/json;marker', 'x-request-id': 'marker', cookie: 'a=marker' };
     expect(await get('page', '/marker?q=marker', { headers })).to.include({ status: 403, body: 'page' });
     const [copy] = await copiesUpTo('page', '/');

@@ -62,7 +62,7 @@ describe('X-Forwarded-* and client certificate headers behind a PROXY header', f
     await once(socket.resume(), 'close');
   }
 
-  it('reach the backend only if the header names a trusted proxy', async () => {
+  it('reach the backend only if the source address in the PROXY header is a trusted proxy', async () => {
     for (const source of ['127.0.0.1', '192.0.2.1']) await send(source, LINES);
     expect(received.splice(0)).to.deep.equal([[...CLAIMS, ...ORDINARY], ORDINARY]);
   });

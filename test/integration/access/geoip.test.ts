@@ -96,11 +96,11 @@ describe('GeoIP', () => {
       ['snippet', BONN, '200 Bonn R1'],
       ['snippet', LYON, '451'],
     ] as const)
-      it(`gives ${client} ${expected} on the route ${route}`, async () => {
+      it(`responds to the client ${client} with "${expected}" under the ${route} policy`, async () => {
         expect(await site.get(route, client)).to.equal(expected);
       });
 
-    it('replaces the headers of the client, and keeps locations apart in the cache', async () => {
+    it('replaces forged country and ASN headers, and caches a response for each location', async () => {
       const forged = { 'x-country': 'US', x_country: 'US', 'x-asn': '1' };
       const before = site.fetches;
       for (let round = 0; round < 3; round++) {
@@ -117,7 +117,7 @@ describe('GeoIP', () => {
       expect(site.fetches - before).to.equal(1);
     });
 
-    it('keeps a database until a usable one replaces it', async () => {
+    it('keeps the loaded database if its file becomes corrupt, and reloads it once the file is valid', async () => {
       site.write('country', database('city').subarray(0, 500));
       await until(async () => (await site.problems()).includes('geoip.country_database'));
       expect(await site.get('deny', LYON)).to.equal('451');
@@ -151,8 +151,8 @@ describe('GeoIP', () => {
     });
   });
 
-  describeSite('without the option', [], (site) => {
-    it('closes restricted routes, and still removes the headers', async () => {
+  describeSite('without a configured database', [], (site) => {
+    it("fails closed on routes that depend on the location, and still removes the client's country header", async () => {
       expect(await site.get('deny', COLOGNE)).to.equal('500');
       expect(await site.get('snippet', COLOGNE)).to.equal('503');
       expect(await site.get('header', COLOGNE, { 'x-country': 'US' })).to.equal('200');

@@ -26,7 +26,7 @@ function isGuarded(path: string): boolean {
   );
 }
 
-describeOverProtocols('spellings of a guarded path', function (protocol) {
+describeOverProtocols('encoded and unnormalized forms of a protected path', function (protocol) {
   this.timeout(120_000);
   const fixture = new AccessFixture(protocol);
   const credentials = { ...passwordOf('ann'), 'x-forwarded-for': OFFICE };
@@ -116,7 +116,7 @@ describeOverProtocols('spellings of a guarded path', function (protocol) {
     '/;a\\admin',
     '/p/..;a%2Fb\\admin',
   ])
-    it(`are guarded if a backslash ends a parameter: ${path}`, async () => {
+    it(`are refused without credentials if a backslash ends a path parameter: ${path}`, async () => {
       const request = {
         path,
         isHttp2: false,
@@ -151,7 +151,7 @@ describeOverProtocols('spellings of a guarded path', function (protocol) {
   });
 
   for (const path of ['/@scope%2fpackage', '/api/v4/projects/group%2Fadmin', '/files/a%2F..%2Fb'])
-    it(`leave ${path} open and unchanged`, async () => {
+    it(`do not include ${path}, which is forwarded unchanged without credentials`, async () => {
       const { status, body } = await fixture.send({ host: 'password.test', path });
       expect([status, body]).to.deep.equal([200, path]);
     });

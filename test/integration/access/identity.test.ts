@@ -12,7 +12,7 @@ import { needLoopbackRange } from '../../support/loopback.js';
 
 const ORIGIN = 'https://app.test';
 
-describeOverProtocols('identity and the responses of the gateway', function (protocol) {
+describeOverProtocols('authentication and gateway-generated responses', function (protocol) {
   this.timeout(60_000);
   const fixture = new AccessFixture(protocol);
   const [issuer, partner] = [new TestIssuer(), new TestIssuer()];
@@ -58,7 +58,7 @@ describeOverProtocols('identity and the responses of the gateway', function (pro
       service: { backendRef: { name: 'by-address', port: 80 }, cache: { key: ['client_ip'] } },
     },
   });
-  it('a decision that is cached by address does not admit the next client of the same proxy', async () => {
+  it('an auth decision that is cached by client_ip does not allow another client behind the same proxy', async () => {
     const clients = ['192.0.2.10', '203.0.113.7', '::ffff:c000:20a'].map((address) => ({
       'x-forwarded-for': address,
     }));
@@ -112,7 +112,7 @@ describeOverProtocols('identity and the responses of the gateway', function (pro
   guarded('rewritten', { requestRewriter: [['header', 'set', 'X-User', 'nobody']] });
   for (const name of ['excepted', 'filtered', 'modified', 'rewritten'])
     for (const isHttp2 of [false, true])
-      it(`no spelling of a client's identity header passes a rule that is ${name}, over HTTP/${isHttp2 ? 2 : 1}`, async () => {
+      it(`a client's X-User and X_User do not reach the backend on the route "${name}", over HTTP/${isHttp2 ? 2 : 1}`, async () => {
         const headers = {
           authorization: 'ann',
           'x-user': 'root',
@@ -134,7 +134,7 @@ describeOverProtocols('identity and the responses of the gateway', function (pro
       },
     },
   });
-  it('claims are compared and forwarded as the token has them', async () => {
+  it('a large integer claim is compared and forwarded exactly, and a claim with trailing whitespace is not forwarded', async () => {
     const headers = await bearer('{"id":9007199254740993,"sub":"admin "}');
     expect(await forwarded({ host: 'claims.test', headers }))
       .to.include({ 'x-id': '9007199254740993' })
@@ -150,7 +150,7 @@ describeOverProtocols('identity and the responses of the gateway', function (pro
     ['header', 'header:X-User'],
   ] as const) {
     guarded(`by-${name}`, { authentication: { jwt }, rateLimits: limit(key) });
-    it(`a limit by ${key} counts each authenticated user`, async () => {
+    it(`a rate limit by ${key} has one counter for each authenticated user`, async () => {
       const [ann, bob] = [await bearer({ sub: 'ann' }), await bearer({ sub: 'bob' })];
       const requests = [
         { 'x-user': 'bob' },
@@ -163,7 +163,7 @@ describeOverProtocols('identity and the responses of the gateway', function (pro
   }
 
   guarded('by-filter', { rateLimits: limit('header:X-User') }, authorized);
-  it('a limit by a header of ExternalAuth counts after that filter', async () => {
+  it("a rate limit by a header that ExternalAuth returns counts by the service's value, and not the client's", async () => {
     const requests = [
       { authorization: 'ann' },
       { authorization: 'ann', 'x-user': 'other' },
@@ -173,7 +173,7 @@ describeOverProtocols('identity and the responses of the gateway', function (pro
   });
 
   guarded('by-ip', { authentication: { jwt }, rateLimits: limit('client_ip') });
-  it('a limit by address counts before authentication', async () => {
+  it('a rate limit by client_ip also counts requests that fail authentication', async () => {
     expect(await statusesOf('by-ip.test', [{}, {}])).to.equal('401 429');
   });
 
@@ -214,7 +214,7 @@ describeOverProtocols('identity and the responses of the gateway', function (pro
     response.writeHead(200, { 'content-type': 'application/json' });
     response.end(JSON.stringify({ status: 'success', data: [headers['x-token']] }));
   });
-  it('the time series cache keeps users apart wherever their token is', async () => {
+  it('the time-series cache separates users whose token is in a custom header', async () => {
     const results = [];
     for (const sub of ['ann', 'bob', 'ann']) {
       const token = await issuer.sign({ sub });

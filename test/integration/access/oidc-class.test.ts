@@ -48,7 +48,7 @@ describe('OpenID Connect as the authenticator of a class', function () {
     rmSync(directory, { recursive: true });
   });
 
-  it('starts a login with PKCE, and calls no origin that only the discovery document names', async () => {
+  it('starts a login with PKCE, and responds with 502 if the discovered token endpoint is on an origin that is not configured', async () => {
     const browser = new TestBrowser(fixture, 'ann');
     const login = new URL((await browser.open('http://app.test/')).headers.location ?? '');
     const { state = '', ...parameters } = Object.fromEntries(login.searchParams);

@@ -83,7 +83,7 @@ describeOverProtocols('single sign-on with OpenID Connect', function (protocol) 
     ).to.not.have.any.keys('cookie', 'x-user');
   });
 
-  it('never returns to another site', async () => {
+  it('does not redirect to another site after the login, whatever the original URL contains', async () => {
     expect(seenIn(await browser().visit('http://app.test//evil.test/?rd=http://evil.test'))).to.include({
       host: 'app.test',
     });
@@ -116,7 +116,7 @@ describeOverProtocols('single sign-on with OpenID Connect', function (protocol) 
     });
   });
 
-  it('completes the logins of several tabs, and piles up no cookies of unfinished ones', async () => {
+  it('completes parallel logins in several tabs, and limits the number of cookies for unfinished logins', async () => {
     const ann = browser();
     const tabs = await Promise.all([1, 2, 3].map((tab) => ann.open(`http://app.test/${tab}`)));
     for (let attempt = 0; attempt < 30; attempt++) await ann.open('http://app.test/');
@@ -132,7 +132,7 @@ describeOverProtocols('single sign-on with OpenID Connect', function (protocol) 
     expect([status, body.includes('its cookie is missing')]).to.deep.equal([400, true]);
   });
 
-  it('rejects a session of another policy, and a changed one', async () => {
+  it('rejects a session cookie of another policy, and a tampered one', async () => {
     const cookie = (await signedIn('http://app.test/', 'bob')).cookiesFor('app.test').join('; ');
     const prefixOf = (text: string): string => /trickster-oidc-\w+-/.exec(text)?.[0] ?? '';
     const otherPrefix = prefixOf(String((await browser().open('http://other.test/')).headers['set-cookie']));
@@ -147,7 +147,7 @@ describeOverProtocols('single sign-on with OpenID Connect', function (protocol) 
     expect([moved.status, changed.status]).to.deep.equal([401, 401]);
   });
 
-  it('tolerates a minute of clock skew, and no more', async () => {
+  it('accepts an ID token that expired 30 s ago, but not one that expired 100 s ago', async () => {
     const { now } = Date;
     const statuses = [];
     // Only the provider runs in this thread. Its ID tokens last for 600 s.
@@ -162,7 +162,7 @@ describeOverProtocols('single sign-on with OpenID Connect', function (protocol) 
     expect(statuses).to.deep.equal([200, 502]);
   });
 
-  it('requires claims and groups', async () => {
+  it('responds with 403 to a user who lacks the group in requiredClaims', async () => {
     await signedIn('http://staff.test/');
     const { status, body } = await browser('bob').visit('http://staff.test/');
     expect([status, body.includes('the claim groups has none of the required values')]).to.deep.equal([
@@ -206,7 +206,7 @@ describeOverProtocols('single sign-on with OpenID Connect', function (protocol) 
     expect(locations).to.deep.equal(['http://app.test/old', 'http://app.test/old']);
   });
 
-  it('starts a login for a service worker, and with the port of a trusted proxy', async () => {
+  it("redirects a service worker's navigation to the login, with the trusted proxy's X-Forwarded-Port in redirect_uri", async () => {
     for (const [port, origin] of [
       ['8443', 'https://app.test:8443'],
       ['80', 'https://app.test'],
@@ -217,7 +217,7 @@ describeOverProtocols('single sign-on with OpenID Connect', function (protocol) 
     }
   });
 
-  it('ends sessions by a valid back-channel logout only, and on other replicas through the browser', async () => {
+  it('ends a session only for a valid back-channel logout token, and on another replica once the browser has visited the first', async () => {
     const [ann, eve] = [
       await signedIn('http://notified.test/'),
       await signedIn('http://notified.test/', 'eve'),
@@ -261,7 +261,7 @@ describeOverProtocols('single sign-on with OpenID Connect', function (protocol) 
     expect((await ann.send('http://a.corp.test/')).status).to.equal(200);
   });
 
-  it('shares a route with bearer tokens, and limits each user', async () => {
+  it('accepts a session or a bearer token with satisfy: any, and applies the rate limit to each user', async () => {
     const headers = { authorization: `Bearer ${await issuer.sign({ sub: 'robot' })}` };
     const ann = await signedIn('http://api.test/');
     const statuses = [];
@@ -338,7 +338,7 @@ describeOverProtocols('single sign-on with OpenID Connect', function (protocol) 
       expect(response.body).to.include(advice);
     });
 
-  it("shows the provider's error as text", async () => {
+  it("shows the provider's error as plain text, so that HTML in it is not rendered", async () => {
     const ann = browser();
     const state =
       new URL((await ann.open('http://app.test/')).headers.location ?? '').searchParams.get('state') ?? '';
@@ -374,7 +374,7 @@ describeOverProtocols('single sign-on with OpenID Connect', function (protocol) 
     }
   });
 
-  it('keeps a session ended when its route is deleted and created again', async () => {
+  it('still rejects a logged-out session after its route is deleted and created again', async () => {
     const address = 'http://notified.test/';
     const [kim, lee] = [await signedIn(address, 'kim'), await signedIn(address, 'lee')];
     const body = `logout_token=${await fixture.logoutToken({ sub: 'lee' })}`;

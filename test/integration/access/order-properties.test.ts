@@ -242,7 +242,7 @@ describe('generated rules with three to five features', function () {
     directory.remove();
   });
 
-  it('serve a signed-in user, unless a step reads an identity that a later call changes', async () => {
+  it('a signed-in user is served, but gets 500 if a step reads an identity that a later ExternalAuth call changes', async () => {
     for (const rule of RULES) {
       const isEarly = has(rule, /backend-http/) && has(rule, /(policy|listed)-copy|user-limit/);
       expect(String(await send(rule, PLAIN)), titleOf(rule, PLAIN)).to.match(
@@ -306,7 +306,7 @@ describe('generated rules with three to five features', function () {
     expect(admitted).to.deep.equal([]);
   });
 
-  it('no edit of a policy escapes ExternalAuth', async () => {
+  it('ExternalAuth has checked every policy edit that reaches the backend', async () => {
     const escaped = [];
     let served = 0;
     for (const rule of RULES) {
@@ -331,12 +331,12 @@ describe('generated rules with three to five features', function () {
     expect(escaped).to.deep.equal([]);
   });
 
-  it("every call has the client's credentials", async () => {
+  it("both calls of ExternalAuth get the client's API key, although a policy's filter removes it", async () => {
     expect(await send(KEYED, ['/a?api_key=1&b=2', ANN])).to.match(/^\/a\?b=2,shop,, ann /);
     expect(authorized).to.deep.equal(['/a?api_key=1&b=2,,,', '/a?api_key=1&b=2,shop,,']);
   });
 
-  it('a 500 is logged and listed as a problem, with its fix, until the rule changes', async () => {
+  it('a 500 from a step order conflict is logged and listed as a problem, with its fix, until the rule changes', async () => {
     const problem = async (): Promise<Problem | undefined> => {
       const { problems } = (await (await fetch(`${management}/trickster/overview`)).json()) as {
         problems: Problem[];

@@ -148,7 +148,7 @@ describe('every pair of controls and filters', function () {
     });
   }
 
-  it("is covered: the test's table has a row for every control", () => {
+  it('the feature table of this test has a row for every control', () => {
     expect(Object.keys(FEATURES)).to.include.members(Object.keys(STEPS));
   });
 

@@ -124,7 +124,7 @@ describe('generated rules whose policies set phase', function () {
 
   after(() => fixture.stop());
 
-  it('run each step once, in the order of the table', async () => {
+  it('run each step once, in the order of the table in the manual', async () => {
     for (const [index, rule] of rules.entries()) {
       const stops = tableOf(rule).filter(({ kind }) => kind === 'filter' || kind === 'snippet');
       for (const stop of ['none', ...stops.map(({ name }) => name)]) {
@@ -268,7 +268,7 @@ describe('The phase of a policy', function () {
     expect((await fixture.send(request)).status).to.equal(418);
   });
 
-  it('decides which path the service checks', async () => {
+  it("makes ExternalAuth check the rewritten path (Early), the client's path (Late) or both (unset)", async () => {
     expect(await outcomes('strip', '/v2/admin')).to.deep.equal([
       '403, 1 calls',
       '/admin personal, 1 calls',
@@ -276,7 +276,7 @@ describe('The phase of a policy', function () {
     ]);
   });
 
-  it('decides whether the service gets a header that the policy removes', async () => {
+  it('hides a header that the policy removes from ExternalAuth, unless it is Late', async () => {
     const request = { headers: { 'x-org': 'acme' } };
     expect(await outcomes('hide', '/', request)).to.deep.equal([
       '/ personal, 1 calls',
@@ -290,12 +290,12 @@ describe('The phase of a policy', function () {
     ]);
   });
 
-  it('lets ExternalAuth check an edited header even if its name looks like a credential', async () => {
+  it('lets ExternalAuth check a header that an Early filter sets, even if its name looks like a credential', async () => {
     const [early] = await outcomes('project', '/?id=secret', { headers: { 'x-project-key': 'own' } });
     expect(early).to.equal('403, 1 calls');
   });
 
-  it("lets a more trusted filter respond before the route's login", async () => {
+  it("lets a ListenerSet's filter respond before the route's login only if it is Early", async () => {
     expect(await outcomes('preflight', '/', { method: 'OPTIONS' })).to.deep.equal([
       '204, 0 calls',
       '401, 0 calls',
@@ -307,7 +307,7 @@ describe('The phase of a policy', function () {
     expect(await outcomes('guarded', '/admin')).to.deep.equal(Array(3).fill('418, 0 calls'));
   });
 
-  it("does not let an escaped path pass another rule's guard with its own rule's edits", async () => {
+  it("does not let an escaped path bypass another rule's filter through a rewrite", async () => {
     expect(await outcomes('escaped', '/admin%2Fx')).to.deep.equal([
       '400, 0 calls',
       '418, 0 calls',
@@ -315,7 +315,7 @@ describe('The phase of a policy', function () {
     ]);
   });
 
-  it("of a route does not move a more trusted snippet before the route's login", async () => {
+  it("on a route does not let a ListenerSet's snippet see a forged identity header before the route's login", async () => {
     const headers = { ...passwordOf('ann'), 'x-user': 'root' };
     expect(await outcomes('forged', '/', { headers })).to.deep.equal(Array(3).fill('ann, 0 calls'));
   });
@@ -325,7 +325,7 @@ describe('The phase of a policy', function () {
     expect(await outcomes('answered', '/')).to.deep.equal(Array(3).fill('page, 0 calls'));
   });
 
-  it('is recommended when a second call denies a request or changes the identity', async () => {
+  it('is recommended in the problem list when a second ExternalAuth call denies a request or changes the identity', async () => {
     await outcomes('strip', '/v2/admin');
     await outcomes('hide', '/', { headers: { 'x-org': 'acme' } });
     const listed = async (): Promise<string[]> =>

@@ -45,7 +45,7 @@ describe("a Gateway's filter with a precheck before a route's snippet [extended]
 
   after(() => fixture.stop());
 
-  it('knows the user of single sign-on, and uses each rotating refresh token once', async () => {
+  it('sees the user of single sign-on, and each rotating refresh token is used only once', async () => {
     const browser = new TestBrowser(gateway, 'bob');
     expect((await gateway.send({ host: 'sso.test', path: '/page' })).status).to.be.oneOf([302, 401]);
     await until(async () => {
@@ -57,7 +57,7 @@ describe("a Gateway's filter with a precheck before a route's snippet [extended]
     expect((await browser.visit('http://sso.test/a?bot=1')).status).to.equal(410);
   });
 
-  it('knows the user of digest authentication, and a replayed request is still refused', async () => {
+  it('sees the user of digest authentication, and a replayed request is still refused', async () => {
     const send = (headers = {}) => gateway.send({ host: 'digest.test', path: '/a', headers });
     const [, nonce = ''] = /nonce="([^"]+)"/.exec(String((await send()).headers['www-authenticate'])) ?? [];
     const response = md5(md5('ann', 'lab', 'secret'), nonce, '00000001', 'c', 'auth', md5('GET', '/a'));
@@ -65,7 +65,7 @@ describe("a Gateway's filter with a precheck before a route's snippet [extended]
     for (const status of [200, 401]) expect((await send({ authorization })).status).to.equal(status);
   });
 
-  it('counts each request once, and before its password is checked', async () => {
+  it('leaves a rate limit counting each request once, before the password is checked', async () => {
     const statuses = [];
     for (const user of ['ann', 'ann', 'eve', 'eve'])
       statuses.push((await gateway.send({ host: 'limited.test', headers: passwordOf(user) })).status);

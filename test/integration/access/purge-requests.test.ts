@@ -106,7 +106,7 @@ describeOverProtocols('PURGE and BAN', function (protocol) {
     });
   });
 
-  it('accepts a token from any address', async () => {
+  it('accepts a purge with a valid token from any address', async () => {
     for (const headers of [{ authorization: 'Bearer secret' }, { 'x-purge-token': 'secret' }])
       expect(await purge('PURGE /', headers)).to.deep.include({ status: 200, missed: ['/'] });
   });
@@ -117,7 +117,7 @@ describeOverProtocols('PURGE and BAN', function (protocol) {
       expect(await purge('PURGE /', headers, true)).to.deep.include({ status: 403, missed: [] });
   });
 
-  it('refuses a PURGE with a selector that it does not read', async () => {
+  it('responds with 400 to a PURGE with an unsupported selector header', async () => {
     for (const name of [
       'x-url',
       'surrogate-keys',
@@ -134,7 +134,7 @@ describeOverProtocols('PURGE and BAN', function (protocol) {
       });
   });
 
-  it('purges nothing for a request that it does not understand', async () => {
+  it('responds with 400 and purges nothing for a BAN with an invalid or unsupported pattern', async () => {
     for (const headers of [
       { 'x-url': '(' },
       { 'x-url': 'a{500}' },

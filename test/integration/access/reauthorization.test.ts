@@ -65,7 +65,7 @@ describeOverProtocols('a second call of ExternalAuth after the edits of a policy
     expect((await send('other')).body).to.equal(`other,,${tokens}`);
   });
 
-  it("follows a first call with the client's header value, which a filter reads before a rewrite replaces it", async () => {
+  it("does not replace the first call, which checks the client's header value although a rewrite later replaces it", async () => {
     expect((await send('waiting', { 'x-tenant': 'closed' })).status).to.equal(403);
     expect((await send('waiting')).body).to.match(/^own,admin,/);
   });

@@ -91,7 +91,7 @@ describeOverProtocols('filters, limits, compression and metrics of a route', fun
     expect(statuses).to.eql([200, 200, 429, 200]);
   });
 
-  it('checks the address of the peer, whatever an untrusted one forwards', async function () {
+  it('applies the IP ACL to the peer address, and ignores X-Forwarded-For from an untrusted peer', async function () {
     needLoopbackRange(this);
     const request = { host: 'internal.test', headers: { 'x-forwarded-for': '127.0.0.1' } };
     expect((await fixture.send(request)).status).to.equal(200);

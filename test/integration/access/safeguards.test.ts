@@ -253,7 +253,7 @@ function testSafeguards(protocol: ClientProtocol, listenerFilters: object | unde
 
   after(() => fixture.stop());
 
-  it('has a row for every control', () => {
+  it('the table of this test has a row for every control', () => {
     expect(Object.keys(WAYS)).to.include.members(Object.keys(STEPS));
   });
 
@@ -315,7 +315,7 @@ function testSafeguards(protocol: ClientProtocol, listenerFilters: object | unde
           }
         });
 
-        it('stops a request at the CPU limit', async () => {
+        it('responds with 503 to a request that exceeds the CPU limit', async () => {
           const { status } = await withSlowCpu(() => send({ ...passwordOf('ann'), 'x-slow': SLOW_TEXT }, 0));
           expect(status).to.equal(503);
           expect(received).to.deep.equal([]);
@@ -326,7 +326,7 @@ function testSafeguards(protocol: ClientProtocol, listenerFilters: object | unde
           expect(received).to.deep.equal([]);
         });
 
-        it("keeps that password from the route's owner", async () => {
+        it("hides the Gateway's password from the backends and services of the route", async () => {
           expect((await send(passwordOf('ann'), requests)).status).to.equal(200);
           expect(received).to.have.length(requests);
           expect(JSON.stringify(received)).not.to.contain(btoa('ann:secret'));
@@ -341,7 +341,7 @@ function testSafeguards(protocol: ClientProtocol, listenerFilters: object | unde
           expect(headers).not.to.have.property('cdn-cache-control');
         });
 
-        it('counts a request once', async () => {
+        it('counts a request once in each rate limit', async () => {
           const { headers } = await send(passwordOf('ann'), requests);
           const counted = String(headers['ratelimit']).match(/;r=/g);
           expect(counted).to.have.length(name === 'rate-limit' ? 2 : 1);

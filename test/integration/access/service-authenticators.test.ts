@@ -136,14 +136,14 @@ describe('authenticators that call a service', function () {
       expect(statuses).to.deep.equal([200, 200, 429]);
     });
 
-    it(`${name}: the cache keeps one user's page from another`, async () => {
+    it(`${name}: the cache does not serve one user's page to another`, async () => {
       for (const user of ['ann', 'bob'])
         expect((await send(`${name}-cache`, user)).body).to.equal(`page of ${user}`);
     });
   }
 
   for (const [name, { isShared }] of Object.entries(TOKENS))
-    it(`${name}: \`Shared\` ${isShared ? 'shares' : 'does not share'} the response to a token`, async () => {
+    it(`${name}: key.authenticated: Shared ${isShared ? 'shares' : 'does not share'} a response between users with different bearer tokens`, async () => {
       const sendAs = (user: string) =>
         fixture.send({
           host: `${name}.test`,

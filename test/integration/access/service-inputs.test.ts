@@ -34,7 +34,7 @@ const LOGINS: Readonly<Record<string, { readonly policy?: object; readonly filte
   grpc: { filter: GRPC },
 };
 
-describeOverProtocols('what authenticators receive', function (protocol) {
+describeOverProtocols('the headers, certificates and keys that authenticators get', function (protocol) {
   this.timeout(60_000);
   const fixture = new AccessFixture(protocol);
   const issuer = new TestIssuer();
@@ -121,7 +121,7 @@ describeOverProtocols('what authenticators receive', function (protocol) {
     fixture.send({ host: `${route}.test`, headers: key === undefined ? {} : { [NAME]: key }, ...rest });
 
   for (const route of Object.keys(LOGINS))
-    it(`${route}: Proxy-Authorization logs in, and reaches no backend or mirror`, async () => {
+    it(`${route}: Proxy-Authorization authenticates the client, and reaches no backend or mirror`, async () => {
       forwarded.length = 0;
       for (const version of versions) {
         const statuses = [];
@@ -134,13 +134,13 @@ describeOverProtocols('what authenticators receive', function (protocol) {
       expect(forwarded.join()).not.to.include(KEY);
     });
 
-  it('does not forward Proxy-Authorization on a route without a login', async () => {
+  it('Proxy-Authorization is not forwarded on a route without authentication', async () => {
     for (const route of ['open', 'snippet'])
       for (const version of versions) expect((await send(route, KEY, version)).status).to.equal(200);
     expect(forwarded.join()).not.to.include(KEY);
   });
 
-  it('accepts a scheme in Proxy-Authorization', async () => {
+  it('Proxy-Authorization is accepted with the scheme Bearer for a JWT, and with Bearer or ApiKey for an API key', async () => {
     expect((await send('jwt', `Bearer ${await issuer.sign({ sub: 'ann' })}`)).status).to.equal(200);
     for (const scheme of ['Bearer', 'ApiKey'])
       expect((await send('schemes', `${scheme} ${KEY}`)).status).to.equal(200);
@@ -148,14 +148,14 @@ describeOverProtocols('what authenticators receive', function (protocol) {
     expect((await send('schemes', undefined, { headers })).status).to.equal(401);
   });
 
-  it('limits and denies by Proxy-Authorization', async () => {
+  it('rate limits and denyHeaders can read Proxy-Authorization', async () => {
     const statuses = [];
     for (const route of ['limited', 'denying'])
       for (const key of ['ann', 'ann', 'bob']) statuses.push((await send(route, key)).status);
     expect(statuses).to.deep.equal([200, 429, 200, 200, 200, 403]);
   });
 
-  it("returns a service's Proxy-Authenticate, but not a backend's", async () => {
+  it('the client gets the Proxy-Authenticate of an authentication service, but not that of a backend', async () => {
     for (const source of ['service', 'filter', 'backend'])
       for (const version of versions) {
         const { status, headers } = await send(`challenging-${source}`, undefined, version);
@@ -166,13 +166,13 @@ describeOverProtocols('what authenticators receive', function (protocol) {
       }
   });
 
-  it('tells values of Proxy-Authorization apart in a cache key', async () => {
+  it('each value of Proxy-Authorization has its own cache entry if key.headers lists that header', async () => {
     const { body } = await send('keyed', 'ann');
     expect((await send('keyed', 'bob')).body).not.to.equal(body);
     expect((await send('keyed', 'ann')).body).to.equal(body);
   });
 
-  it("sends a gRPC service the gateway's values instead of forged x-envoy headers, and returns every header of its denial", async () => {
+  it("a gRPC service gets the gateway's values instead of forged x-envoy headers, and the client gets every header of its denial", async () => {
     const forged = {
       'x-request-id': 'a',
       'x-envoy-internal': 'true',
@@ -189,7 +189,7 @@ describeOverProtocols('what authenticators receive', function (protocol) {
     expect(time.seconds).to.be.closeTo(Date.now() / 1000, 60);
   });
 
-  it("replaces a client's request ID and x-envoy headers for a gRPC service and the backend, but keeps a policy's", async () => {
+  it("a gRPC service and the backend get the request ID and x-envoy headers of the gateway or a policy, and not the client's", async () => {
     for (const [route, expected] of Object.entries({ grpc: /^[\da-f]{32}$/, 'own-id': /^own$/ }))
       for (const sent of [{}, { 'x-request-id': 'forged', 'x-envoy-retry-on': 'forged' }]) {
         forwarded.length = 0;
@@ -202,7 +202,7 @@ describeOverProtocols('what authenticators receive', function (protocol) {
       }
   });
 
-  it('names the holder of a client certificate only if it is verified', async () => {
+  it('a gRPC service gets the client certificate and its principal only if the certificate is verified', async () => {
     for (const [certificate, principal] of [
       [fixture.authority.client('ann'), 'CN=ann'],
       [fixture.authority.client('ann', { dnsNames: ['a.test'] }), 'a.test'],
@@ -217,13 +217,13 @@ describeOverProtocols('what authenticators receive', function (protocol) {
 
   if (protocol !== 'TCP') return;
 
-  it("withholds the Proxy-Authorization of a more trusted login from a route's service", async () => {
+  it("a route's gRPC service does not get the Proxy-Authorization that a ListenerSet's login reads", async () => {
     await send('team', KEY);
     expect(seen.request.http.host).to.equal('team.test');
     expect(seen.request.http.headers).not.to.have.property(NAME);
   });
 
-  it("keeps an issuer's keys through an outage, for every worker and policy with the same source", async () => {
+  it('fetched JWT keys stay usable while the issuer is down, for every worker and policy with the same key source', async () => {
     const headers = { authorization: `Bearer ${await issuer.sign({ sub: 'ann' })}` };
     const statusOf = async (route: string) => (await send(route, undefined, { headers })).status;
     expect(await statusOf('busy')).to.equal(200);

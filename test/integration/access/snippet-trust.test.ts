@@ -82,7 +82,7 @@ describe("auth_request and proxy_pass in a Gateway's snippet", function () {
       expect(received).to.deep.equal([]);
     });
 
-  it("keep their variables from a route's snippet", async () => {
+  it("use their own variables, even if a route's snippet sets one with the same name", async () => {
     await fixture.send({ host: 'same-variable.test', headers: { ...SESSION, 'x-user': 'forged' } });
     expect(received.at(-1)).to.include({ 'x-user': 'ann', 'x-seen': 'forged' });
   });

@@ -124,7 +124,7 @@ describe('the order of the steps of a rule', function () {
 
   describe("a Gateway's filter runs before a route can read the request or respond", () => {
     for (const name of ['snippet', 'service', 'clear'])
-      it(`the route ${name} can neither skip it nor read the key that it removes`, async () => {
+      it(`the route "${name}" can neither skip the filter nor read the header that it removes`, async () => {
         expect((await send(name, { 'x-key': 'wrong' })).status).to.equal(403);
         expect(login).to.equal(undefined);
         const { status, body } = await send(name);
@@ -133,7 +133,7 @@ describe('the order of the steps of a rule', function () {
       });
 
     for (const read of ['user', 'header'])
-      it(`can read the ${read} of a route's password, also before a modifier and ExternalAuth`, async () => {
+      it(`the filter can read the ${read} of a route's basic authentication, and reading it before a modifier and ExternalAuth causes no error`, async () => {
         const headers = { ...passwordOf('ann'), 'x-read': read };
         for (const name of ['password', 'both']) {
           await send(name, headers);
@@ -144,7 +144,7 @@ describe('the order of the steps of a rule', function () {
       });
 
     for (const path of ['/', '/old'])
-      it(`sees neither the password nor a forged user of a later login, and its edits apply once: ${path}`, async () => {
+      it(`the filter sees neither the password nor a forged user of a later login, and its edits apply once: ${path}`, async () => {
         const listed = await send('both', { ...passwordOf('ann'), 'x-user': 'bob', 'x-list': '1' }, path);
         expect(listed.body)
           .to.contain('x-key')
@@ -171,7 +171,7 @@ describe('the order of the steps of a rule', function () {
     expect((await explain('both', '/old'))?.rule?.index).to.equal(0);
   });
 
-  it('explain prints the steps', async () => {
+  it('explain lists the steps in the order in which they run', async () => {
     expect((await explain('script'))?.rule?.steps).to.deep.equal([
       'TricksterFilter shop/key (Gateway)',
       'RequestHeaderModifier',

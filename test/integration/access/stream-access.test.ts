@@ -146,13 +146,13 @@ describe('address lists on TCP, TLS and UDP listeners', () => {
     await session.close();
   });
 
-  it('keeps the listeners open if only a login cannot be applied', async () => {
+  it("still accepts TCP and TLS connections if only the policy's authentication is invalid", async () => {
     await gateway.edit(site({ authentication: { basic: { usersFrom: { name: 'absent' } } } }));
     expect((await sendRequest(gateway.ports, { path: '/' })).status).to.equal(500);
     expect(await reaches(STRANGER)).to.deep.equal([true, true]);
   });
 
-  it('applies a list whose policy also has a login that cannot be applied', async () => {
+  it('applies an IP ACL although the authentication of the same policy is invalid', async () => {
     await gateway.edit(
       site({ ipACL: { allow: [OFFICE] }, authentication: { basic: { usersFrom: { name: 'absent' } } } }),
     );
@@ -160,7 +160,7 @@ describe('address lists on TCP, TLS and UDP listeners', () => {
     expect([await reaches(OFFICE), await reaches(STRANGER)].flat()).to.deep.equal([true, true, false, false]);
   });
 
-  it('lets the most specific TLS listener decide, whatever its name, and whichever listeners the route uses', async () => {
+  it("applies the IP ACL of the TLS listener with the most specific hostname, whatever its name and the route's sectionName", async () => {
     for (const [broad, sectionName, listed, isRefused] of [
       ['a', undefined, 'staff', true],
       ['z', undefined, 'staff', true],
@@ -213,21 +213,21 @@ describe('address lists on TCP, TLS and UDP listeners', () => {
     ]);
   });
 
-  it('does not let a deny list for streams replace the login of an exempt path', async () => {
+  it('applies a deny list to streams, and with satisfy: any still responds with 403 to HTTP requests for a path in exceptPaths', async () => {
     const authentication = { ...LOGIN, satisfy: 'any', exceptPaths: ['/'] };
     await gateway.edit(site({ ipACL: { deny: [STRANGER] }, authentication }));
     expect([await reaches(OFFICE), await reaches(STRANGER)].flat()).to.deep.equal([true, true, false, false]);
     expect((await sendRequest(gateway.ports, { path: '/' })).status).to.equal(403);
   });
 
-  it('notes the listeners to which a login cannot apply, without failing validate --strict', async () => {
+  it('makes validate note the listeners to which authentication cannot apply, without failing --strict', async () => {
     await gateway.edit(site({ authentication: LOGIN }));
     const { text, exitCode } = validate();
     expect(text).to.match(/note: .*spec\.authentication.* listeners tcp, udp, tls\n/);
     expect(exitCode, text).to.equal(0);
   });
 
-  it('reports a list on a TCP listener as effective, and leaves the other listeners open', async () => {
+  it('applies an IP ACL with a sectionName only to that TCP listener, and validate reports no problem', async () => {
     await gateway.edit(site({ ipACL: { allow: [OFFICE] } }, 'tcp'));
     expect(await reaches(STRANGER)).to.deep.equal([false, true]);
     expect(validate().text).to.match(/^\d+ objects, no problem\n$/);

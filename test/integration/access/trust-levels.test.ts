@@ -75,14 +75,14 @@ describe("the password of the operator's authenticator", () => {
     expect(having(SECRET)).to.deep.equal([]);
   });
 
-  it('reaches nothing of a ListenerSet or a route', async () => {
+  it('reaches no filter, service or backend of a ListenerSet or a route', async () => {
     const { status, called, having } = await send('set');
     expect(status).to.equal(200);
     expect(called).to.have.members(['set-filter', 'of-gateway', 'of-set', 'of-route', 'app']);
     expect(having(SECRET)).to.deep.equal([]);
   });
 
-  it('is still required behind the filters', async () => {
+  it('is still checked on a listener with ExternalAuth filters', async () => {
     expect((await send('set', '/', passwordOf('eve'))).status).to.equal(401);
   });
 });
@@ -112,12 +112,12 @@ describe("the credentials of the Gateway's login", () => {
       expect(having(SECRET)).to.deep.equal(['gateway-filter']);
     });
 
-  it("leave the backend's own login on exceptPaths alone", async () => {
+  it("do not include another user's Authorization on exceptPaths, which reaches the backend", async () => {
     const { having } = await send('team', '/public', passwordOf('webhook'));
     expect(having(btoa('webhook:secret'))).to.include('app');
   });
 
-  it('reach nothing of a ListenerSet', async () => {
+  it('reach no filter, service or backend of a ListenerSet', async () => {
     const { status, called, having } = await send('set');
     expect([status, called]).to.deep.equal([200, ['set-filter', 'of-set', 'app']]);
     expect(having(SECRET)).to.deep.equal([]);
@@ -166,7 +166,7 @@ describe("the exceptPaths of a Gateway's policy", () => {
     });
 });
 
-describe("the credentials that the Gateway's authentication service names", () => {
+describe("credentialCookies and credentialHeaders of a Gateway's authentication service", () => {
   const fixture = new AccessFixture();
   const send = withServices(fixture);
   const headers = { cookie: 'theme=dark; sso_0=sealed; sso_1=sealed', 'x-api-key': 'sealed' };
@@ -192,14 +192,14 @@ describe("the credentials that the Gateway's authentication service names", () =
     ['/', ['of-gateway']],
     ['/public', []],
   ] as const)
-    it(`reach no other service on ${path}, unlike other cookies`, async () => {
+    it(`are hidden from the route's service and backend on ${path}, while other cookies pass`, async () => {
       const { status, having } = await send('team', path, headers);
       expect([status, having('sealed')]).to.deep.equal([200, readers]);
       expect(having('theme=dark')).to.deep.equal([...readers, 'of-route', 'app']);
     });
 });
 
-describe('the owners of ListenerSets and routes', () => {
+describe('the owner of a route', () => {
   const fixture = new AccessFixture();
   const send = withServices(fixture);
   const matching = (value: string) => [{ matches: [{ path: { value } }] }];
@@ -232,7 +232,7 @@ describe('the owners of ListenerSets and routes', () => {
   });
   after(() => fixture.stop());
 
-  it("keep a ListenerSet's password from its routes", async () => {
+  it("does not get the password of the ListenerSet's login in a service, snippet or backend", async () => {
     const { status, called, having } = await send('set');
     expect([status, called]).to.deep.equal([200, ['set-filter', 'of-set', 'of-route', 'app']]);
     expect(having(SECRET)).to.deep.equal(['set-filter', 'of-set']);
@@ -244,7 +244,7 @@ describe('the owners of ListenerSets and routes', () => {
   });
 });
 
-describe("a token that the Gateway's login replaces", () => {
+describe("a client's token in a header that the Gateway's authentication service overwrites", () => {
   const fixture = new AccessFixture();
 
   before(async () => {

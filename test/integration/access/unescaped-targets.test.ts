@@ -11,7 +11,7 @@ import { once } from '../../support/until.js';
 /** `ü` in UTF-8, one character for each byte. */
 const RAW = '\xc3\xbc';
 
-describeOverProtocols('a backslash or a raw byte in a target', function (protocol) {
+describeOverProtocols('a backslash or a non-ASCII byte in a request target', function (protocol) {
   this.timeout(120_000);
   const fixture = new AccessFixture(protocol);
   // Node's HTTP/1.1 server refuses raw bytes in a query.

@@ -81,7 +81,7 @@ describeWithModSecurity('the defaults of the web application firewall', () => {
     }
   });
 
-  it('still blocks commands, requests and SQL before and after such prose in the same value', async () => {
+  it('still blocks shell commands, HTTP request lines and SQL before or after ordinary prose in the same value', async () => {
     const prose = ORDINARY_MESSAGES.filter((text) => !/['"]/.test(text)).join('\n');
     for (const line of [
       'whoami',
@@ -137,7 +137,7 @@ describeWithModSecurity('the defaults of the web application firewall', () => {
       expect(await message(text)).to.equal(200);
   });
 
-  it('still blocks what the narrowed rules are meant to find, also beside such text', async () => {
+  it('still blocks SQL injection and XSS with unusual characters, also beside Russian and Chinese text', async () => {
     const converted = [
       SQL.replaceAll("'", '＇'),
       SQL.replaceAll(' ', '\u00a0'),
@@ -153,7 +153,7 @@ describeWithModSecurity('the defaults of the web application firewall', () => {
       expect(await send({}, '', { method: 'GET', path: `/?q=${stray}%BCb${stray}%BE` }), stray).to.equal(403);
   });
 
-  it('keeps the targets that were added to a narrowed rule, and still passes ordinary text', async () => {
+  it('inspects a header that SecRuleUpdateTargetById or SecRuleUpdateTargetByTag adds, and still passes Russian and Chinese text', async () => {
     const body = JSON.stringify({ a: 'мой дом, хорошо', b: '将初始化表达式添加到未初始化的所有属性' });
     for (const host of ['extended', 'tagged']) {
       expect(await send({ ...JSON_TYPE, 'x-note': SQL }, body, { host }), host).to.equal(403);
@@ -174,7 +174,7 @@ describeWithModSecurity('the defaults of the web application firewall', () => {
         expect(await part(head), head).to.equal(403);
   });
 
-  it('passes everyday file names, but no script and no second parameter', async () => {
+  it('passes ordinary file names, but blocks a.php and names with a semicolon or "filename="', async () => {
     for (const name of ORDINARY_FILE_NAMES)
       expect(await part(`name="f"; filename="${name}"`), name).to.equal(200);
     for (const name of ['a.php', 'a;b.txt', 'filename=b.txt'])
@@ -254,7 +254,7 @@ describeWithModSecurity('the defaults of the web application firewall', () => {
     ).to.equal(403);
   });
 
-  it('observes the whole size of a chunked or compressed body', async () => {
+  it('records the full size of an oversized chunked or compressed body in detect mode', async () => {
     const body = JSON.stringify({ a: 'word '.repeat(140_000) });
     const url = `http://127.0.0.1:${fixture.managementPort}/trickster/waf-observations`;
     const headers = { host: 'observed.test', ...JSON_TYPE, 'transfer-encoding': 'chunked' };

@@ -168,7 +168,7 @@ describeWithModSecurity('mistakes in the rules of the firewall', () => {
   });
 });
 
-describeWithModSecurity("a policy's own rules", () => {
+describeWithModSecurity('the custom firewall rules of a policy', () => {
   const fixture = new AccessFixture();
   const JSON_PARSER =
     'SecRule REQUEST_HEADERS:Content-Type "^application/json" "id:200001,phase:1,pass,nolog,ctl:requestBodyProcessor=JSON"';
@@ -194,7 +194,7 @@ describeWithModSecurity("a policy's own rules", () => {
     expect((await fixture.send({ host: 'open.test', path: '/?q=marker' })).status).to.equal(403);
   });
 
-  it('do not admit JSON types that their parser does not read', async () => {
+  it('block a +json content type if they replace the JSON parser rule with one that does not match it', async () => {
     const post = async (host: string, type: string) =>
       (await fixture.send({ host, method: 'POST', headers: { 'content-type': type }, body: '{}' })).status;
     expect(await post('parser.test', 'application/json')).to.equal(200);
@@ -202,7 +202,7 @@ describeWithModSecurity("a policy's own rules", () => {
     expect(await post('open.test', 'application/a+json')).to.equal(200);
   });
 
-  it('do not admit compressed JSON without the parser', async () => {
+  it('refuse compressed JSON if they remove the JSON parser rule', async () => {
     const headers = { 'content-type': 'application/json', 'content-encoding': 'gzip' };
     const post = async (host: string) =>
       (await fixture.send({ host, method: 'POST', headers, body: gzipSync('{}') })).status;
@@ -263,7 +263,7 @@ describeWithModSecurity('a mounted rule set', () => {
 });
 
 describeWithModSecurity('the versions of the firewall', () => {
-  it('are printed, or said to be missing', () => {
+  it('name ModSecurity and the Core Rule Set, or say that ModSecurity is not installed', () => {
     expect(firewallVersions({ library: 'libmodsecurity.so.3' })).to.match(
       /^ModSecurity 3\.\d+\.\d+, OWASP Core Rule Set 3\.3\.\d+$/,
     );
@@ -291,7 +291,7 @@ describeWithModSecurity('the inspectors of several workers', () => {
     await until(async () => wanted.test(await read(fixture.metricsPort, '/metrics')), 50);
   });
 
-  it('are shared, so that each size of request needs one process', async () => {
+  it('are shared by all workers, with one process each for small requests, large requests and uploads', async () => {
     const headers = { 'content-type': 'multipart/form-data; boundary=b' };
     const upload = async (bytes: number, name: string): Promise<number> => {
       const body = `--b\r\nContent-Disposition: form-data; name="f"; filename="${name}"\r\n\r\n${'x'.repeat(bytes)}\r\n--b--\r\n`;

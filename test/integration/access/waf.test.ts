@@ -130,7 +130,7 @@ describeWithModSecurity('the web application firewall', () => {
     after(() => fixture.stop());
 
     for (const isHttp2 of protocol === 'TCP' ? [false, true] : [false])
-      it(`blocks an attack in the query or the body${isHttp2 ? ' of HTTP/2' : ''}, and forwards the rest whole`, async () => {
+      it(`blocks an attack in the query or the body${isHttp2 ? ' over HTTP/2' : ''}, and forwards a harmless upload completely`, async () => {
         received.length = 0;
         expect(await statusOf('plain', { path: `/?${SQL_QUERY}`, isHttp2 })).to.equal(403);
         expect(await post('plain', FORM, SQL_QUERY, { isHttp2 })).to.equal(403);
@@ -235,7 +235,7 @@ describeWithModSecurity('the web application firewall', () => {
       expect(await post('uploads', FORM, `a=${'b'.repeat(2_000)}`)).to.equal(413);
     });
 
-    it('inspects no cache hit unless the policy says so, and a blocked request stores nothing', async () => {
+    it('inspects cache hits only with inspectCacheHits, and a blocked request stores nothing', async () => {
       for (const [host, hit] of [
         ['cached', 200],
         ['every-hit', 403],
@@ -248,7 +248,7 @@ describeWithModSecurity('the web application firewall', () => {
       }
     });
 
-    it('inspects a request before the cache fetches on its behalf', async () => {
+    it('blocks the background refresh or range fetch that an attack would start', async () => {
       await statusOf('cached', { path: '/stale' });
       received.length = 0;
       const headers = { ...SCANNER, 'x-request-id': 'behind' };
@@ -289,14 +289,14 @@ describeWithModSecurity('the web application firewall', () => {
       expect(receivedBy('mirrored').map(({ bytes }) => bytes)).to.deep.equal([7, 7]);
     });
 
-    it('sees the client behind a trusted proxy, and no other forwarded address', async function () {
+    it('takes REMOTE_ADDR from X-Forwarded-For only behind a trusted proxy', async function () {
       needLoopbackRange(this);
       const headers = { 'x-forwarded-for': '192.0.2.7' };
       expect(await statusOf('client', { headers })).to.equal(418);
       expect(await statusOf('client', { headers, isDirect: true })).to.equal(200);
     });
 
-    it("sees the backend's path, or the client's if the policy says so", async () => {
+    it("inspects the rewritten path, or the client's path with beforeRewrite", async () => {
       expect(await statusOf('rewrite-false', { path: '/public' })).to.equal(418);
       expect(await statusOf('rewrite-true', { path: '/public' })).to.equal(200);
     });
@@ -413,7 +413,7 @@ describeWithModSecurity('the web application firewall', () => {
       expect([await statusOf('plain'), await statusOf('plain', `/?${SQL_QUERY}`)]).to.deep.equal([200, 403]);
     });
 
-    it('lets a gRPC stream flow in both directions, but no other request with its content type', async () => {
+    it('streams a gRPC call in both directions, but blocks attacks and non-gRPC requests with the gRPC content type', async () => {
       const call = async (host: string, path: string): Promise<unknown> => {
         const session = connectHttp2(`http://127.0.0.1:${fixture.httpPort}`);
         const type = { 'content-type': 'application/grpc', te: 'trailers' };
@@ -431,7 +431,7 @@ describeWithModSecurity('the web application firewall', () => {
       expect(await call('grpc.test', '/api/orders')).to.equal('7');
     });
 
-    it('reads a body after 100 Continue, and one that arrives in pieces', async () => {
+    it('blocks an attack in a body that arrives in several chunks after 100 Continue', async () => {
       const headers = { host: 'plain.test', expect: '100-continue', ...FORM };
       const request = httpRequest({ host: '127.0.0.1', port: fixture.httpPort, method: 'POST', headers });
       await once(request, 'continue');
@@ -476,7 +476,7 @@ describe('the web application firewall without its library', () => {
 
   after(() => fixture.stop());
 
-  it('fails closed when blocking, serves when detecting, and says what to install', async () => {
+  it('responds with 500 in block mode, forwards in detect mode, and reports what to install', async () => {
     await until(
       async () => (await read(fixture, '/trickster/problems')).includes('install the Debian packages'),
       50,
