@@ -8,12 +8,13 @@ import { createServer } from 'node:http';
 import { createServer as createHttp2Server } from 'node:http2';
 import type { AddressInfo, Server } from 'node:net';
 import path from 'node:path';
+import { Checklist } from '../testing/checklist.js';
 import { ROOT, startProduct, type Backend } from './product.js';
 
 const BUILD = path.join(ROOT, 'build/h2spec');
 
-async function main(): Promise<boolean> {
-  let passed = true;
+async function main(): Promise<void> {
+  const list = new Checklist();
   for (const backend of ['HTTP/1.1', 'HTTP/2'] as const) {
     const server = await startBackend(backend);
     // It listens on TCP, so its address is of this kind.
@@ -28,16 +29,17 @@ async function main(): Promise<boolean> {
     const product = await startProduct(path.join(BUILD, 'gateway'), [route]);
     try {
       for (const secure of [false, true]) {
-        console.log(`\nh2spec: ${secure ? 'h2 over TLS' : 'h2c'} to a backend of ${backend}`);
         const listener = secure ? ['-p', String(product.https), '-t', '-k'] : ['-p', String(product.http)];
-        passed = (await h2spec(listener)) && passed;
+        await list.check(`${secure ? 'h2 over TLS' : 'h2c'} to an ${backend} backend`, () =>
+          h2spec(listener),
+        );
       }
     } finally {
       await product.stop();
       server.close();
     }
   }
-  return passed;
+  list.finish();
 }
 
 async function startBackend(protocol: 'HTTP/1.1' | 'HTTP/2'): Promise<Server> {
@@ -55,7 +57,7 @@ async function startBackend(protocol: 'HTTP/1.1' | 'HTTP/2'): Promise<Server> {
   return server;
 }
 
-async function h2spec(listener: readonly string[]): Promise<boolean> {
+async function h2spec(listener: readonly string[]): Promise<void> {
   const args = ['generic', 'http2', 'hpack', '--strict', '-h', '127.0.0.1', '-o', '5', ...listener];
   const child = spawn(path.join(BUILD, 'h2spec'), args, { stdio: ['ignore', 'pipe', 'inherit'] });
   const exited = once(child, 'exit');
@@ -64,10 +66,9 @@ async function h2spec(listener: readonly string[]): Promise<boolean> {
   const [status] = (await exited) as [number | null];
   const lines = output.split('\n');
   const summary = lines.findLast((line) => /\d+ tests, \d+ passed/.test(line)) ?? 'h2spec did not finish';
-  if (status !== 0)
-    console.log(lines.slice(lines.findIndex((line) => line.startsWith('Failures'))).join('\n'));
   console.log(summary);
-  return status === 0;
+  if (status !== 0)
+    throw new Error(lines.slice(lines.findIndex((line) => line.startsWith('Failures'))).join('\n'));
 }
 
-process.exitCode = (await main()) ? 0 : 1;
+await main();
