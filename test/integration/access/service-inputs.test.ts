@@ -7,6 +7,7 @@ import { AccessFixture, type FixtureRequest, TestIssuer } from '../../support/ac
 import { TestAuthority } from '../../support/certificates.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
 import { decodeCheck, encodeVerdict, headerOf, type SeenCheck } from '../../support/engine/ext-authz.js';
+import { needLoopbackRange } from '../../support/loopback.js';
 import { until } from '../../support/until.js';
 
 const NAME = 'proxy-authorization';
@@ -189,7 +190,8 @@ describeOverProtocols('the headers, certificates and keys that authenticators ge
     expect(time.seconds).to.be.closeTo(Date.now() / 1000, 60);
   });
 
-  it("a gRPC service and the backend get the request ID and x-envoy headers of the gateway or a policy, and not the client's", async () => {
+  it("a gRPC service and the backend get the request ID and x-envoy headers of the gateway or a policy, and not the client's", async function () {
+    needLoopbackRange(this);
     for (const [route, expected] of Object.entries({ grpc: /^[\da-f]{32}$/, 'own-id': /^own$/ }))
       for (const sent of [{}, { 'x-request-id': 'forged', 'x-envoy-retry-on': 'forged' }]) {
         forwarded.length = 0;
