@@ -2,5 +2,5 @@ apiVersion: v2
 name: trickster-gateway
 description: A Kubernetes Gateway API and Ingress controller with a built-in caching proxy
 type: application
-version: 0.10.3
-appVersion: 0.10.3
+version: 0.11.0
+appVersion: 0.11.0
