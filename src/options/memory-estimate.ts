@@ -1,4 +1,4 @@
-/** The sizing rule of docs/getting-started/production.md. `make measure-scale` compares it with real processes. */
+/** The sizing rule of docs/reference/sizing.md. `make measure-scale` compares it with real processes. */
 import { uploadInspectors } from '../controls/waf/config.js';
 import type { HttpRoute } from '../shared/ir/http.js';
 import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../shared/ir/proxy-configuration.js';

@@ -69,7 +69,7 @@ export const engineSection = section(
     workers: value(integerWithin(0, MAX_WORKERS), {
       default: 0,
       meaning:
-        "The number of worker threads. 0 means one per available core, limited to what half of the container's memory allows at 96 MiB each, and to what [fits](../getting-started/production.md#memory) beside the first configuration.",
+        "The number of worker threads. 0 means one per available core, limited to what half of the container's memory allows at 96 MiB each, and to what [fits](../reference/sizing.md#memory) beside the first configuration.",
     }),
     memory_budget_bytes: Type.Optional(
       value(sizeFrom(0), {

@@ -18,7 +18,7 @@ import { parseOptions } from '../../../src/options/parse-options.js';
 import { parseSize } from '../../../src/shared/util/text/size.js';
 
 describe('the sizing rule of the manual', () => {
-  const page = readFileSync(new URL('../../../docs/getting-started/production.md', import.meta.url), 'utf8');
+  const page = readFileSync(new URL('../../../docs/reference/sizing.md', import.meta.url), 'utf8');
   const rows = /^\| For \| Once [^]*?\n\n/m
     .exec(page)![0]
     .trim()
@@ -57,6 +57,25 @@ describe('the sizing rule of the manual', () => {
       inspectors: { count: 10, isDefault: true },
     });
     expect(Number(rows.at(-1)![3])).to.be.closeTo(total, 3);
+  });
+
+  it('leaves an eighth of the memory free in each ready size, with a full cache', () => {
+    const production = readFileSync('docs/getting-started/production.md', 'utf8').replaceAll(',', '');
+    const sizes = [...production.matchAll(/^\| (\w+) \| \d+ \| (\d+) \| \w+ \| (\d+Gi) \| (\d+) \|$/gm)];
+    expect(sizes).to.have.length(3);
+    for (const [, name, ingresses, limit = '', workers] of sizes) {
+      const [count, cores, memoryBytes] = [Number(ingresses), Number(workers), parseSize(limit)!];
+      const counts = { rules: 6 * count, backends: count, controls: 3 * count, certificates: count };
+      const { total } = estimateMemory({
+        size: { ...counts, patterns: 3, usedCaches: ['default'], hasFirewall: false },
+        caches: {
+          default: { maxSizeBytes: defaultCacheBytes({ cores, memoryBytes }), maxObjectSizeBytes: 0 },
+        },
+        workers: cores,
+        inspectors: { count: 10, isDefault: true },
+      });
+      expect(total + 50 * cores, name).to.be.below((memoryBytes / 2 ** 20) * (7 / 8));
+    }
   });
 });
 
