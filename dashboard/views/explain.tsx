@@ -68,6 +68,7 @@ function Result({ parameters }: { parameters: string }): VNode {
     <div class="stack" role="status">
       <Failure error={error} />
       {data?.problem && <p class="notice warning">{data.problem}</p>}
+      {data?.problems && <ProblemList problems={data.problems} total={data.problems.length} />}
       {data?.answers?.map((answer, i) => (
         <Answer key={i} answer={answer} />
       ))}

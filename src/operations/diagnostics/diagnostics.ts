@@ -7,7 +7,7 @@ import type { StoringState } from '../../shared/ir/storing-state.js';
 import type { Upstream } from '../../shared/ir/upstream.js';
 import { EXPIRY_WARNING_MS, type InventoryEntry } from '../management/api/certificates.js';
 import { bySeverity, type Problem } from '../management/api/overview.js';
-import type { RelatedObjects, RouteDetail, RouteSummary } from '../management/api/routes.js';
+import type { Explanation, RelatedObjects, RouteDetail, RouteSummary } from '../management/api/routes.js';
 import { certificateInventory } from '../management/certificate-inventory.js';
 import type { KnownFailure } from './backend-failures.js';
 import { type EndpointState, EndpointStates } from './endpoint-states.js';
@@ -18,7 +18,12 @@ import { PolicyIndex } from './policy-index.js';
 import { backendSummaries, gatewaySummaries } from './related-objects.js';
 import { RouteIndex } from './route-index.js';
 import { slicePortMismatch } from './slice-port-mismatch.js';
-import { literalPatterns, misspelledClasses, problemsOfHost } from './unmatched-requests.js';
+import {
+  literalPatterns,
+  misspelledClasses,
+  problemsOfHost,
+  refusedListeners,
+} from './unmatched-requests.js';
 import { remedyOf } from '../../shared/causes/object-problems.js';
 
 /** The result of the last pass of the control plane. */
@@ -95,7 +100,7 @@ export class Diagnostics {
     };
   }
 
-  explain(request: ExplainedRequest): object | undefined {
+  explain(request: ExplainedRequest): Explanation | undefined {
     const served = this.#sources.served();
     if (!served) return undefined;
     const [index, states] = [this.#index(served), this.#endpointStates()];
@@ -105,13 +110,19 @@ export class Diagnostics {
       this.#sources.storing(),
       (route, rule, host) => index.rule(route, rule, states, host),
     );
-    if (!explained.answers) return explained;
+    if (!explained.answers && !explained.lacksListener) return explained;
     const all = this.problems();
+    const refused = refusedListeners(request.url, served, all);
+    if (!explained.answers) {
+      const problems = [...refused.problems, ...problemsOfHost(request.url.hostname, served, all)];
+      const problem = refused.sentences.join(' ') || explained.problem;
+      return { problem, ...(problems.length > 0 && { problems }) };
+    }
     const answers = explained.answers.map((answer) => {
       const policies = [answer.rule, ...(answer.rule?.backends ?? [])].flatMap(
         (part) => part?.policies ?? [],
       );
-      const problems =
+      const ofRoute =
         answer.routeId === undefined
           ? problemsOfHost(request.url.hostname, served, all)
           : all.filter(
@@ -119,7 +130,9 @@ export class Diagnostics {
                 (id !== undefined || severity === 'warning') &&
                 (subject === answer.routeId || policies.some((one) => one.id === subject)),
             );
-      return problems.length > 0 ? { ...answer, problems } : answer;
+      const problems = [...refused.problems, ...ofRoute];
+      const summary = [answer.summary, ...refused.sentences].join(' ');
+      return { ...answer, summary, ...(problems.length > 0 && { problems }) };
     });
     return { ...explained, answers };
   }

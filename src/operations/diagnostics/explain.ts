@@ -36,8 +36,7 @@ export function explainRequest(
   storing: readonly StoringState[] = [],
   describeRule?: (route: HttpRoute, rule: HttpRule, virtualHost?: string) => RuleView,
 ) {
-  const secure = url.protocol === 'https:';
-  const port = url.port === '' ? (secure ? 443 : 80) : Number(url.port);
+  const [secure, port] = [url.protocol === 'https:', portOf(url)];
   const path = normalisePath(`${url.pathname}${url.search}`);
   if ('problem' in path)
     return {
@@ -47,6 +46,7 @@ export function explainRequest(
   if (listeners.length === 0) {
     return {
       problem: `No ${secure ? 'HTTPS' : 'HTTP'} listener is on port ${port}. Use the port of a listener in the URL.`,
+      lacksListener: true,
     };
   }
   const tables = new RoutingCompiler((rule: HttpRule) => rule).compile(sectionsOf(configuration));
@@ -89,6 +89,10 @@ export function explainRequest(
       };
     }),
   };
+}
+
+export function portOf({ port, protocol }: URL): number {
+  return port === '' ? (protocol === 'https:' ? 443 : 80) : Number(port);
 }
 
 /** A backend whose cache policy accepts purge requests never receives one. */

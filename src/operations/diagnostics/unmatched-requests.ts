@@ -1,10 +1,13 @@
 /** Why requests get 404 although an object names their host. No status or Event reports these mistakes. */
 import { classNameOf, type Ingress, lacksClass } from '../../control-plane/apis/ingress/ingress.js';
 import { objectRefOf } from '../../control-plane/apis/object-ref.js';
+import { parentOf } from '../../control-plane/graph/nodes/listener-set.js';
 import { remedyOf } from '../../shared/causes/object-problems.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import { editDistance } from '../../shared/util/text/nearest.js';
+import { labelOf } from '../management/api/format.js';
 import type { Problem } from '../management/api/overview.js';
+import { portOf } from './explain.js';
 import { objectId, routeId } from './object-ids.js';
 import type { PlannedObjects } from './object-problems.js';
 
@@ -43,11 +46,9 @@ export function problemsOfHost(
   known: readonly Problem[],
 ): readonly Problem[] {
   const { cluster } = objects;
-  const covers = (name = ''): boolean =>
-    name === host || (name.startsWith('*.') && host.endsWith(name.slice(1)));
-  const hasHost = ({ spec }: Ingress): boolean => spec.rules?.some((rule) => covers(rule.host)) ?? false;
+  const hasHost = ({ spec }: Ingress): boolean => spec.rules?.some((one) => covers(one.host, host)) ?? false;
   const routes = [...cluster.HTTPRoute.values(), ...cluster.GRPCRoute.values()].filter(({ spec }) =>
-    spec.hostnames?.some(covers),
+    spec.hostnames?.some((name) => covers(name, host)),
   );
   const subjects = new Set(
     [...routes, ...[...cluster.Ingress.values()].filter(hasHost)].map((one) =>
@@ -60,6 +61,41 @@ export function problemsOfHost(
       .map((ingress) => classProblem(ingress, servedClasses(objects))),
     ...known.filter(({ id, subject }) => subjects.has(subject) && id !== 'ClassNotServed'),
   ];
+}
+
+/** The listeners that are written for a URL and are not served, with the errors of their Gateways and classes. */
+export function refusedListeners(
+  url: URL,
+  { cluster, statuses }: PlannedObjects,
+  known: readonly Problem[],
+): { readonly sentences: readonly string[]; readonly problems: readonly Problem[] } {
+  const refused = [...statuses].flatMap(({ object, status }) => {
+    if (status.shape !== 'gateway' && status.shape !== 'listenerset') return [];
+    const [id, key] = [objectId(object), `${object.namespace}/${object.name}`];
+    const set = status.shape === 'listenerset' ? cluster.ListenerSet.get(key) : undefined;
+    const parent = (set && parentOf(set)) ?? key;
+    const gateway = cluster.Gateway.get(parent);
+    const subjects = [id, `Gateway/${parent}`, `GatewayClass/${gateway?.spec.gatewayClassName ?? ''}`];
+    return ((set ?? gateway)?.spec.listeners ?? [])
+      .filter(({ port, protocol }) => port === portOf(url) && `${protocol.toLowerCase()}:` === url.protocol)
+      .filter(({ hostname }) => hostname === undefined || covers(hostname, url.hostname))
+      .filter(({ name }) => !status.listeners.some((one) => one.name === name && one.sockets.length > 0))
+      .map(({ name }) => ({ id, name, subjects }));
+  });
+  return {
+    sentences: refused.map(({ id, name }) => `Listener ${name} of ${labelOf(id)} is not served.`),
+    problems: known.filter(
+      ({ severity, subject, condition }) =>
+        severity === 'error' &&
+        refused.some(
+          ({ name, subjects }) => subjects.includes(subject) && (condition?.listener ?? name) === name,
+        ),
+    ),
+  };
+}
+
+function covers(name: string | undefined, host: string): boolean {
+  return name === host || (name?.startsWith('*.') === true && host.endsWith(name.slice(1)));
 }
 
 function withoutClass({ cluster, statuses }: PlannedObjects): readonly Ingress[] {

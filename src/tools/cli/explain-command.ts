@@ -1,6 +1,8 @@
 import { stringify } from 'yaml';
 
+import type { ExplainedRequest } from '../../operations/diagnostics/explain.js';
 import { labelOf, percentText } from '../../operations/management/api/format.js';
+import type { Problem } from '../../operations/management/api/overview.js';
 import type {
   BackendView,
   ExplainedResponse,
@@ -17,42 +19,63 @@ export interface ExplainOptions extends ManagementAccess {
   readonly output?: string | undefined;
 }
 
-/** `trickster-gateway explain`: what a running gateway would do with a request. */
-export async function explainCommand(words: readonly string[], options: ExplainOptions): Promise<string> {
-  const [method = '', url = ''] = words.length > 1 ? words : ['GET', words[0] ?? ''];
-  if (words.length > 2 || !URL.parse(url)?.host)
+export function parseRequest(words: readonly string[], headers: readonly string[] = []): ExplainedRequest {
+  const [method = '', text = ''] = words.length > 1 ? words : ['GET', words[0] ?? ''];
+  const url = URL.parse(text);
+  if (words.length > 2 || !url?.host)
     throw new OperatorError(
       'ERR_USAGE',
       'explain needs [METHOD] URL, such as GET https://shop.example.com/cart',
     );
+  return { method, url, headers };
+}
+
+/** `trickster-gateway explain`: what a running gateway would do with a request. */
+export async function explainCommand(words: readonly string[], options: ExplainOptions): Promise<string> {
+  const { method, url, headers } = parseRequest(words, options.header);
   const query = new URLSearchParams([
     ['method', method],
-    ['url', url],
-    ...(options.header ?? []).map((header): [string, string] => ['header', header]),
+    ['url', url.href],
+    ...headers.map((header): [string, string] => ['header', header]),
   ]);
   const explanation = await queryManagement<Explanation>(
     options,
     `/trickster/explain?${query.toString()}`,
     (json) => 'answers' in json || 'problem' in json,
   );
-  if (options.output === 'json') return `${JSON.stringify(explanation, undefined, 2)}\n`;
-  return options.output === undefined ? summarize(explanation) : stringify(explanation);
+  return printExplanation(explanation, options.output, 'none is ready, so requests get 503');
 }
 
-/** One YAML document for each socket that could receive the request. */
-function summarize({ problem, answers }: Explanation): string {
-  const documents = answers ? answers.map(responseSummary) : [{ problem }];
-  return documents.map((document) => stringify(document, { lineWidth: 0 })).join('---\n');
+/**
+ * The summary has one YAML document for each socket that could receive the request.
+ *
+ * @param noEndpoints what it says about a backend without endpoints.
+ */
+export function printExplanation(
+  explanation: Explanation,
+  output: string | undefined,
+  noEndpoints: string,
+): string {
+  if (output === 'json') return `${JSON.stringify(explanation, undefined, 2)}\n`;
+  if (output !== undefined) return stringify(explanation, { aliasDuplicateObjects: false });
+  const { problem, problems, answers } = explanation;
+  const documents = answers?.map((answer) => responseSummary(answer, noEndpoints)) ?? [
+    { problem, problems: problems?.map(problemSummary) },
+  ];
+  return documents.map((one) => stringify(one, { lineWidth: 0, aliasDuplicateObjects: false })).join('---\n');
 }
 
-function responseSummary({ summary, entrances, rule, problems, backends = [] }: ExplainedResponse): object {
+function problemSummary(problem: Problem): object {
+  return { object: labelOf(problem.subject), cause: problem.cause, fix: remedyText(problem) };
+}
+
+function responseSummary(
+  { summary, entrances, rule, problems, backends = [] }: ExplainedResponse,
+  noEndpoints: string,
+): object {
   return {
     result: summary,
-    problems: problems?.map((one) => ({
-      object: labelOf(one.subject),
-      cause: one.cause,
-      fix: remedyText(one),
-    })),
+    problems: problems?.map(problemSummary),
     listeners: unlessEmpty(entrances.map(({ name, address }) => `${name} (${address})`)),
     ...(rule && {
       matches: rule.matches,
@@ -62,7 +85,9 @@ function responseSummary({ summary, entrances, rule, problems, backends = [] }: 
       steps: rule.steps,
       see: rule.stepReference,
       error: rule.refusal,
-      backends: unlessEmpty(rule.backends.map((backend, i) => backendSummary(backend, backends[i]))),
+      backends: unlessEmpty(
+        rule.backends.map((backend, i) => backendSummary(backend, backends[i], noEndpoints)),
+      ),
     }),
   };
 }
@@ -70,6 +95,7 @@ function responseSummary({ summary, entrances, rule, problems, backends = [] }: 
 function backendSummary(
   backend: BackendView,
   caching: NonNullable<ExplainedResponse['backends']>[number] | undefined,
+  noEndpoints: string,
 ): object {
   const { id, share, refusal, cache, policies, endpoints, endpointCount } = backend;
   const states = endpoints.map(
@@ -85,7 +111,7 @@ function backendSummary(
     query: caching?.query,
     nothingStored: caching?.nothingStored,
     ...(id !== undefined && {
-      endpoints: unlessEmpty([...states, ...more]) ?? 'none is ready, so requests get 503',
+      endpoints: unlessEmpty([...states, ...more]) ?? noEndpoints,
     }),
   };
 }

@@ -1,6 +1,7 @@
 import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
 import { parseObject } from '../../control-plane/apis/validate.js';
+import { fallbackCertificate } from '../../control-plane/secrets/fallback-certificate.js';
 import { isRecord } from '../../shared/util/is-record.js';
 
 const ROUTE_KINDS = ['HTTPRoute', 'GRPCRoute', 'TLSRoute', 'TCPRoute', 'UDPRoute'] as const;
@@ -42,6 +43,17 @@ export function addMissingParents(cluster: ClusterSnapshot, controllerName: stri
       );
   }
   return { ...cluster, Gateway: gateways, GatewayClass: classes, ConfigMap: configMaps };
+}
+
+/** Repositories rarely hold the Secrets of HTTPS listeners. The certificate differs in each run, so `translate` omits this. */
+export function addMissingCertificates(cluster: ClusterSnapshot): ClusterSnapshot {
+  const secrets = new Map(cluster.Secret);
+  for (const { metadata, spec } of [...cluster.Gateway.values(), ...cluster.ListenerSet.values()])
+    for (const ref of spec.listeners.flatMap(({ tls }) => tls?.certificateRefs ?? [])) {
+      const key = `${ref.namespace ?? metadata.namespace}/${ref.name}`;
+      if (!secrets.has(key)) add(secrets, key, inventSecret(key));
+    }
+  return { ...cluster, Secret: secrets };
 }
 
 function add<T>(objects: Map<string, T>, key: string, object: T | undefined): void {
@@ -144,6 +156,12 @@ function inventService(key: string, ports: ReadonlySet<number>) {
   });
 }
 
+function inventSecret(key: string) {
+  const { chain, privateKey } = fallbackCertificate();
+  const data = { 'tls.crt': btoa(chain), 'tls.key': btoa(privateKey.reveal()) };
+  return parsed('Secret', { metadata: metadataOf(key), type: 'kubernetes.io/tls', data });
+}
+
 function inventClass(name: string, controllerName: string, parameters: object | undefined) {
   return parsed('GatewayClass', {
     metadata: { name, ...invented(name) },
@@ -163,7 +181,10 @@ function invented(key: string) {
   return { uid: `invented/${key}`, generation: 1, creationTimestamp: '1970-01-01T00:00:00Z' };
 }
 
-function parsed<K extends 'Gateway' | 'Service' | 'GatewayClass' | 'ConfigMap'>(kind: K, raw: object) {
+function parsed<K extends 'Gateway' | 'Service' | 'GatewayClass' | 'ConfigMap' | 'Secret'>(
+  kind: K,
+  raw: object,
+) {
   const result = parseObject(kind, raw);
   return 'object' in result ? result.object : undefined;
 }

@@ -15,13 +15,16 @@ export interface GatewayLocator<Flags> {
   /** The flags that say where the gateway is. */
   readonly options: (needsRequestData: boolean) => readonly Option[];
   readonly connect: (flags: Flags, use: (access: ManagementAccess) => Promise<void>) => Promise<void>;
+  /** Explains a request without a gateway. Resolves with false if the flags name no files. */
+  readonly explainFiles?: (words: readonly string[], flags: Flags, self: Command) => Promise<boolean>;
 }
 
 /** The first format is the default. */
 const formats = (description: string, ...choices: readonly string[]): Option =>
   new Option('-o, --output <format>', description).choices(choices).default(choices[0]);
 
-export function addQueryCommands<Flags>(program: Command, { options, connect }: GatewayLocator<Flags>): void {
+export function addQueryCommands<Flags>(program: Command, locator: GatewayLocator<Flags>): void {
+  const { options, connect } = locator;
   const command = (name: string, description: string, needsRequestData = false): Command =>
     options(needsRequestData).reduce(
       (each, option) => each.addOption(option),
@@ -41,17 +44,10 @@ export function addQueryCommands<Flags>(program: Command, { options, connect }: 
     .action((kind: string | undefined, flags: Flags & StatusOptions) =>
       connect(flags, (access) => printStatus(kind, { ...flags, ...access })),
     );
-  command('explain', 'show the listener, route, rule, policies and backends that a request would reach')
-    .usage('[options] [METHOD] URL')
-    .argument('<URL...>', 'the URL, optionally after a method')
-    .option('-H, --header <name:value>', 'a request header; can be repeated', collect, [])
-    .addOption(
-      new Option('-o, --output <format>', 'print all fields as yaml or json').default('yaml', 'a summary'),
-    )
-    .action((words: string[], flags: Flags & ExplainOptions, self: Command) => {
-      const output = self.getOptionValueSource('output') === 'default' ? undefined : flags.output;
-      return print(flags, (access) => explainCommand(words, { ...flags, ...access, output }));
-    });
+  defineExplain(
+    command('explain', 'show the listener, route, rule, policies and backends that a request would reach'),
+    locator,
+  );
   command('cache', 'show what is cached, or why a URL is a hit or a miss', true)
     .argument('[url]', 'an absolute URL, including its query')
     .option('--host <host>', 'only objects of this host')
@@ -80,6 +76,23 @@ export function addQueryCommands<Flags>(program: Command, { options, connect }: 
     .action((flags: Flags & TailOptions) =>
       connect(flags, (access) => tailCommand({ ...flags, ...access }, terminal())),
     );
+}
+
+function defineExplain<Flags>(command: Command, { connect, explainFiles }: GatewayLocator<Flags>): void {
+  command
+    .usage('[options] [METHOD] URL')
+    .argument('<URL...>', 'the URL, optionally after a method')
+    .option('-H, --header <name:value>', 'a request header; can be repeated', collect, [])
+    .addOption(
+      new Option('-o, --output <format>', 'print all fields as yaml or json').default('yaml', 'a summary'),
+    )
+    .action(async (words: string[], flags: Flags & ExplainOptions, self: Command) => {
+      const output = self.getOptionValueSource('output') === 'default' ? undefined : flags.output;
+      if (await explainFiles?.(words, { ...flags, output }, self)) return;
+      await connect(flags, async (access) => {
+        process.stdout.write(await explainCommand(words, { ...flags, ...access, output }));
+      });
+    });
 }
 
 /** Without an action: the programs carry out a purge in different ways. */

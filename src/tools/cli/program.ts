@@ -5,14 +5,12 @@
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { buffer } from 'node:stream/consumers';
 
 import { Command, InvalidArgumentError, Option } from 'commander';
 
 import { integerWithin, type Reader } from '../../shared/formats/options/readers.js';
 import { MAX_WORKERS, readTransport } from '../../options/sections/engine.js';
 import { readLogLevel } from '../../options/sections/logging.js';
-import { STANDARD_INPUT } from '../../control-plane/files/read-files.js';
 import { mappedStack } from '../../shared/telemetry/mapped-stack.js';
 import { OperatorError } from '../../shared/util/errors.js';
 import { isOutputLost } from '../../shared/util/process/output-lost.js';
@@ -29,6 +27,7 @@ import {
 import { addCompare } from './compare/definition.js';
 import { addCompletion, COMPLETION_REQUEST } from './completion.js';
 import { EXIT } from './exit-codes.js';
+import { addMissing, PATHS, printResult, standardInputFor } from './file-arguments.js';
 import { addQueryCommands, purgeDefinition } from './operator-commands.js';
 import { readToken } from './query-management.js';
 import { demoOriginCommand, type DemoOriginFlags } from './demo-origin-command.js';
@@ -38,6 +37,7 @@ import type { MigrateOptions } from './migrate-command.js';
 import type { ProxyFlags } from './proxy-command.js';
 import { purgeCommand, type PurgeOptions } from './purge-command.js';
 import type { RunFlags } from './run-command.js';
+import type { ExplainFilesOptions } from './explain-files.js';
 import type { TranslateOptions } from './translate-command.js';
 import type { ValidateOptions } from './validate-command.js';
 import type { DiffOptions } from './diff-command.js';
@@ -97,7 +97,7 @@ export function createProgram(exit: Exit): Command {
     .addOption(config())
     .addOption(fromEnvironment('--kubeconfig <file>', 'kubeconfig file of the cluster to read'));
   addFilterCommands(program, exit);
-  addOperatorCommands(program);
+  addOperatorCommands(program, exit);
   addDemoOrigin(program);
   addCompletion(program);
   return withExamples(program);
@@ -202,14 +202,6 @@ function addProxy(program: Command, exit: Exit): void {
     });
 }
 
-const PATHS = 'files or directories; - reads standard input';
-
-async function standardInputFor(paths: readonly string[]): Promise<{ standardInput?: Buffer }> {
-  if (!paths.includes(STANDARD_INPUT)) return {};
-  if (process.stdin.isTTY) process.stderr.write('reading standard input; press Ctrl-D to finish\n');
-  return { standardInput: await buffer(process.stdin) };
-}
-
 type ValidateFlags = ValidateOptions & KubectlFlags & PodFlags & { readonly cluster?: true };
 
 function addValidate(program: Command, exit: Exit): void {
@@ -240,20 +232,11 @@ function addOffline(program: Command, exit: Exit): void {
     .description('print the configuration and statuses that manifests produce')
     .argument('<paths...>', PATHS)
     .option('-o, --output <format>', 'yaml or json', 'yaml')
-    .option(
-      '--add-missing-resources',
-      'generate the Gateways, GatewayClasses and Services that routes reference',
-    )
+    .addOption(addMissing())
     .addOption(config())
     .action(async (paths: string[], options: TranslateOptions) => {
       const { translateCommand } = await import('./translate-command.js');
-      const { text, problems, exitCode } = translateCommand(paths, {
-        ...options,
-        ...(await standardInputFor(paths)),
-      });
-      process.stdout.write(text);
-      for (const problem of problems) process.stderr.write(`${problem}\n`);
-      exit(exitCode);
+      exit(printResult(translateCommand(paths, { ...options, ...(await standardInputFor(paths)) })));
     });
 }
 
@@ -282,10 +265,7 @@ function addDiff(program: Command, exit: Exit): void {
     .argument('<old>', 'a file or directory; - reads standard input')
     .argument('<new>', 'the same, after the change')
     .option('--common <path>', 'manifests that belong to both sides; can be repeated', collect)
-    .option(
-      '--add-missing-resources',
-      'generate the Gateways, GatewayClasses and Services that routes reference',
-    )
+    .addOption(addMissing())
     .option('--standalone', 'decide conflicts as run --source does, where a new object is not the youngest')
     .addOption(config())
     .action(async (before: string, after: string, options: DiffOptions) => {
@@ -364,17 +344,39 @@ function addDemoOrigin(program: Command): void {
     });
 }
 
+interface QueryFlags extends ExplainFilesOptions {
+  readonly mgmt: string;
+  readonly tokenFile?: string;
+  readonly source?: readonly string[];
+}
+
 /** The commands that query a running gateway at its management port. */
-function addOperatorCommands(program: Command): void {
+function addOperatorCommands(program: Command, exit: Exit): void {
   const tokenFile = (purpose: string): Option =>
     fromEnvironment('--token-file <file>', `${purpose}; - for standard input`);
-  addQueryCommands<{ readonly mgmt: string; readonly tokenFile?: string }>(program, {
+  addQueryCommands<QueryFlags>(program, {
     options: (needsRequestData) => [
       mgmt(),
       ...(needsRequestData ? [tokenFile('the token that is needed unless --mgmt is on loopback')] : []),
     ],
     connect: async (flags, use) => use({ mgmt: flags.mgmt, token: await optionalToken(flags.tokenFile) }),
+    explainFiles: async (words, { source, ...flags }, self) => {
+      const isTyped = (name: string): boolean => self.getOptionValueSource(name) === 'cli';
+      if (source && isTyped('mgmt')) self.error('error: --source cannot be used with --mgmt');
+      if (!source && ['config', 'addMissingResources'].some(isTyped))
+        self.error('error: --config and --add-missing-resources need --source');
+      if (!source) return false;
+      const { explainFiles } = await import('./explain-files.js');
+      exit(printResult(explainFiles(words, source, { ...flags, ...(await standardInputFor(source)) })));
+      return true;
+    },
   });
+  // TRICKSTER_SOURCE does not apply: where it is set, a gateway runs and knows more.
+  program.commands
+    .find((command) => command.name() === 'explain')
+    ?.option('--source <path>', `read manifests instead: ${PATHS}; can be repeated`, collect)
+    .addOption(addMissing())
+    .addOption(config());
   purgeDefinition(program)
     .option('--all-replicas', 'purge at every address of the hostname in --mgmt, as for a headless Service')
     .addOption(tokenFile('the token that permits the purge; not needed for your own proxy command'))

@@ -18,14 +18,18 @@ export interface TranslateOptions {
   readonly standardInput?: Buffer;
 }
 
+export interface Translated {
+  readonly text: string;
+  /** Lines for standard error. */
+  readonly problems: readonly string[];
+  readonly exitCode: number;
+}
+
 /**
  * `trickster-gateway translate`: the configuration and statuses that some files would produce, regardless of
  * their order. `problems` are the problems of the files. Whatever could be read is still translated.
  */
-export function translateCommand(
-  paths: readonly string[],
-  options: TranslateOptions,
-): { readonly text: string; readonly problems: readonly string[]; readonly exitCode: number } {
+export function translateCommand(paths: readonly string[], options: TranslateOptions): Translated {
   const { cluster, problems } = readFiles(paths, options.standardInput);
   const { options: loaded } = loadOptions(options.config);
   const completed =

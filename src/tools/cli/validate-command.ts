@@ -63,29 +63,52 @@ export interface Report {
  */
 export function validateCommand(paths: readonly string[], options: ValidateOptions = {}): Report {
   const state = readFiles(paths, options.standardInput);
-  const { options: loaded } = loadOptions(options.config);
+  const problems = findProblems(state, loadOptions(options.config).options, options.config);
+  const numberOf = (wanted: string): number => problems.filter(({ severity }) => severity === wanted).length;
+  const [errors, warnings] = [numberOf('error'), numberOf('warning')];
+  const lines = problems.map(print).join('');
+  const isFine = errors === 0 && (options.strict !== true || warnings === 0);
+  return {
+    text: `${lines}${leftAlone(state)}${verdict(state, errors, warnings)}\n`,
+    exitCode: isFine ? EXIT.fine : EXIT.input,
+  };
+}
+
+/** Only a class or the configuration file tells whether filters are allowed. Without both, they are assumed to be. */
+export function assumingFilters(
+  options: Options,
+  { cluster }: FilesState,
+  config: string | undefined,
+): Options {
+  if (config !== undefined || cluster.GatewayClass.size > 0) return options;
+  return { ...options, classDefaults: { ...options.classDefaults, filters: true } };
+}
+
+/** @param config the file that `loaded` comes from. */
+export function findProblems(
+  state: FilesState,
+  loaded: Options,
+  config: string | undefined,
+): readonly FileProblem[] {
   // Routes are checked as far as that goes without their Gateway.
   const { controllerName } = loaded.kubernetes;
   // Likewise, an Ingress is checked as if its class were served.
   const controllerOf = (name: string): string =>
     name.includes('trickster') ? controllerName : NGINX_CONTROLLER;
   const cluster = withMissingClasses(addMissingParents(state.cluster, controllerName), controllerOf);
-  // Only the files of a class tell whether it allows filters.
-  const isClassKnown = options.config !== undefined || state.cluster.GatewayClass.size > 0;
-  const classDefaults = { ...loaded.classDefaults, ...(!isClassKnown && { filters: true }) };
   const { statuses, events, configuration } = translateSnapshot(
-    servingControllers({ ...loaded, classDefaults }, [NGINX_CONTROLLER]),
+    servingControllers(assumingFilters(loaded, state, config), [NGINX_CONTROLLER]),
     withDefaultAge(cluster, NEWEST),
   );
-  const problems = sortProblems([
+  return sortProblems([
     ...state.problems,
-    ...authenticatorWarnings(loaded, options.config),
+    ...authenticatorWarnings(loaded, config),
     ...externalAuthWarnings(state),
     ...inertPolicies(state),
     ...inertAnnotations(state),
     ...guardsOfOtherClasses(state, statuses),
-    ...optionWarnings(loaded, options.config),
-    ...firewallProblems(state, configuration, loaded.engine.waf, options.config),
+    ...optionWarnings(loaded, config),
+    ...firewallProblems(state, configuration, loaded.engine.waf, config),
     ...likelyMistakes(state),
     ...acmeHints(state),
     ...unsafeCaching(state, configuration),
@@ -106,14 +129,6 @@ export function validateCommand(paths: readonly string[], options: ValidateOptio
       state,
     ),
   ]);
-  const numberOf = (wanted: string): number => problems.filter(({ severity }) => severity === wanted).length;
-  const [errors, warnings] = [numberOf('error'), numberOf('warning')];
-  const lines = problems.map(print).join('');
-  const isFine = errors === 0 && (options.strict !== true || warnings === 0);
-  return {
-    text: `${lines}${leftAlone(state)}${verdict(state, errors, warnings)}\n`,
-    exitCode: isFine ? EXIT.fine : EXIT.input,
-  };
 }
 
 function print(problem: FileProblem): string {

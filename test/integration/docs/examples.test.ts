@@ -22,7 +22,7 @@ const HAS_CURL = spawnSync('bash', ['-c', 'curl --version']).status === 0;
 
 const isYaml = ({ language }: CodeBlock): boolean => language === 'yaml';
 const isSession = ({ language, text }: CodeBlock): boolean =>
-  language === 'console' && /\$GATEWAY|trickster-gateway validate examples/.test(text);
+  language === 'console' && /\$GATEWAY|trickster-gateway (validate|explain --source) examples/.test(text);
 
 describe('the examples of the manual', function () {
   this.timeout(120_000);

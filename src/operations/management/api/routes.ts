@@ -110,7 +110,10 @@ export interface EndpointView {
 
 /** The fields of `/trickster/explain` that are shown to people. */
 export interface Explanation {
+  /** Why the request reaches no listener. */
   readonly problem?: string;
+  /** Of the objects that were meant to receive such a request. */
+  readonly problems?: readonly Problem[];
   readonly answers?: readonly ExplainedResponse[];
 }
 
@@ -119,7 +122,7 @@ export interface ExplainedResponse {
   readonly summary: string;
   readonly entrances: readonly ListenerView[];
   readonly routeId?: string;
-  readonly rule?: RuleView;
+  readonly rule?: RuleView | undefined;
   /** Of the route and its policies. */
   readonly problems?: readonly Problem[];
   /** In the order of `rule.backends`. */

@@ -1,0 +1,64 @@
+import { existsSync } from 'node:fs';
+
+import { translateSnapshot } from '../../app/translation/translate-files.js';
+import { formatProblem } from '../../control-plane/files/file-problem.js';
+import { readFiles } from '../../control-plane/files/read-files.js';
+import { NEWEST } from '../../control-plane/files/tracked-object.js';
+import { Diagnostics } from '../../operations/diagnostics/diagnostics.js';
+import { loadOptions } from '../../options/load-options.js';
+import { OperatorError } from '../../shared/util/errors.js';
+import { withDefaultAge } from '../diff/apply-objects.js';
+import { EXIT } from './exit-codes.js';
+import { type ExplainOptions, parseRequest, printExplanation } from './explain-command.js';
+import { addMissingCertificates, addMissingResources } from './missing-resources.js';
+import type { Translated, TranslateOptions } from './translate-command.js';
+import { assumingFilters, findProblems } from './validate-command.js';
+
+export type ExplainFilesOptions = Omit<TranslateOptions, 'output'> &
+  Pick<ExplainOptions, 'header' | 'output'>;
+
+const LIMITS =
+  'note: only a running gateway knows addresses, endpoints and their health, what is cached, and objects outside these files';
+const NOTHING_SERVED =
+  'note: these files serve no listener; add the Gateway or the class with another --source, or use --add-missing-resources for routes';
+
+/** `trickster-gateway explain --source`: what a gateway that serves some files would do with a request. */
+export function explainFiles(
+  words: readonly string[],
+  paths: readonly string[],
+  options: ExplainFilesOptions,
+): Translated {
+  // A shell pattern after --source would otherwise turn its second file into the method.
+  const stray = words.slice(0, -1).find((word) => existsSync(word));
+  if (stray !== undefined) throw new OperatorError('ERR_USAGE', `${stray} needs a --source of its own`);
+  const request = parseRequest(words, options.header);
+  const state = readFiles(paths, options.standardInput);
+  const { options: loaded } = loadOptions(options.config);
+  const completed =
+    options.addMissingResources === true
+      ? addMissingCertificates(addMissingResources(state.cluster, loaded.kubernetes.controllerName))
+      : state.cluster;
+  const cluster = withDefaultAge(completed, NEWEST);
+  const settings = assumingFilters(loaded, state, options.config);
+  const served = { ...translateSnapshot(settings, cluster, { assumesOwnServices: true }), cluster };
+  const none = (): never[] => [];
+  const diagnostics = new Diagnostics({
+    isStandalone: false,
+    served: () => served,
+    inputProblems: none,
+    failures: none,
+    impaired: none,
+    tiers: none,
+    storing: none,
+    now: Date.now,
+  });
+  const problems = findProblems(state, loaded, options.config).filter(({ severity }) => severity !== 'note');
+  return {
+    text: printExplanation(diagnostics.explain(request) ?? {}, options.output, 'not in these files'),
+    problems: [
+      ...problems.map(formatProblem),
+      served.configuration.listeners.length > 0 ? LIMITS : NOTHING_SERVED,
+    ],
+    exitCode: state.problems.some(({ severity }) => severity === 'error') ? EXIT.input : EXIT.fine,
+  };
+}
