@@ -102,6 +102,8 @@ jobs:
           SITE_URL: ${{ steps.pages.outputs.base_url }}
           REPOSITORY_URL: ${{ github.server_url }}/${{ github.repository }}
       - uses: actions/upload-pages-artifact@v5
-        with: { path: build/site }
+        # A run keeps the artifacts of earlier attempts, and the deployment fails if two have the same name.
+        with: { path: build/site, name: 'github-pages-${{ github.run_attempt }}' }
       - id: deploy
         uses: actions/deploy-pages@v5
+        with: { artifact_name: 'github-pages-${{ github.run_attempt }}' }
