@@ -9,7 +9,7 @@ import type { CacheResult } from '../cache-result.js';
 import { renewWithVariants } from '../encodings/encoded-variants.js';
 import { ALONE, ENDLESS, STALE, STORED } from '../flights/flight-table.js';
 import type { Lease } from '../hits/stored-body-source.js';
-import { isNotModified, toNotModified } from '../semantics/conditional.js';
+import { hasOtherEntityTag, isNotModified, toNotModified } from '../semantics/conditional.js';
 import { markMiss, receiveFields } from '../semantics/received-fields.js';
 import { permitConfirmed, permitOnError } from '../sharing/serving-gate.js';
 import { isAboutRequest, isForOneUser } from '../sharing/storing-gate.js';
@@ -162,7 +162,8 @@ export class FetchTap implements ResponseTap, ProgressHandler {
 
   protected receive(exchange: Exchange, head: ResponseHead, arrival: Arrival): TapVerdict {
     const { fetch, services } = this;
-    if (head.status === 304 && this.#held) return this.#renew(this.#held, arrival);
+    if (head.status === 304 && this.#held)
+      return this.fetchesAgain(this.#held.object, head) ? INTERCEPT : this.#renew(this.#held, arrival);
     const description = describeResponse(fetch.request, arrival);
     if (typeof description === 'string') return this.pass(exchange, head, description);
     if (isStream(head)) return this.pass(exchange, head, 'stream');
@@ -248,6 +249,16 @@ export class FetchTap implements ResponseTap, ProgressHandler {
     toNotModified(notModified, request.plan.codings !== undefined);
     fetch.hasNoClient = true;
     exchange.respondWithoutBody(notModified);
+    return true;
+  }
+
+  /** Removes a stored response if the 304 is about another one, and then repeats the client's request. */
+  protected fetchesAgain(stale: StoredObject, notModified: ResponseHead): boolean {
+    if (!hasOtherEntityTag(notModified.fields, stale.response)) return false;
+    const { fetch } = this;
+    fetch.request.store.remove(stale);
+    fetch.handOver();
+    if (!fetch.hasNoClient) this.services.startOver(fetch.request, fetch.conditions);
     return true;
   }
 

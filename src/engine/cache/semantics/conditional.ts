@@ -62,9 +62,31 @@ export function isRangeCurrent(
   if (ifRange.startsWith('"')) return ifRange === etag;
   if (ifRange.startsWith('W/')) return false;
   if (lastModified === undefined || ifRange !== lastModified) return false;
-  // §8.8.2.2: a modification date is a strong validator once it is at least a second old.
-  const modifiedMs = parseHttpDate(lastModified, nowMs);
-  return modifiedMs !== undefined && dateMs - modifiedMs >= 1000;
+  return dateMs - (parseHttpDate(lastModified, nowMs) ?? Infinity) >= STRONG_DATE_MS;
+}
+
+/** RFC 9110 §8.8.2.2: a modification date is a strong validator once it is at least a second old. */
+const STRONG_DATE_MS = 1000;
+
+/**
+ * The validators with which a 304 proves that a stored response is current. A file can change again within the second of
+ * its date. The validators of an error or a redirect say nothing about a file that has appeared since (RFC 9110 §13.2.1).
+ */
+export function provingValidators(
+  stored: Validators & { readonly status: number },
+): Omit<Validators, 'dateMs'> {
+  const { status, etag, lastModified, dateMs } = stored;
+  if (status >= 300) return { etag: undefined, lastModified: undefined };
+  const isRecent = dateMs - (parseHttpDate(lastModified ?? '', dateMs) ?? -Infinity) < STRONG_DATE_MS;
+  return { etag, lastModified: isRecent ? undefined : lastModified };
+}
+
+/** Whether a 304 is about another representation than the stored one (RFC 9111 §4.3.4). */
+export function hasOtherEntityTag(notModified: Fields, { etag }: Validators): boolean {
+  const tag = notModified.get('etag');
+  // Apache, Caddy and Jetty add the content coding to the tag of a 200, but not to that of a 304.
+  const withoutCoding = (one: string): string => opaque(one).replace(/--?(?:br|deflate|gzip|zstd)"$/, '"');
+  return tag !== undefined && etag !== undefined && withoutCoding(tag) !== withoutCoding(etag);
 }
 
 /** Returns only the opaque tags, because If-None-Match uses weak comparison (RFC 9110 §8.8.3.2). */

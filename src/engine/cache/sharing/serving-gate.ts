@@ -35,6 +35,7 @@ import {
   usabilityOf,
 } from './usability.js';
 import type { Grounds, Permit, ResponseTerms } from './verdicts.js';
+import { provingValidators } from '../semantics/conditional.js';
 
 export type ServePermit = Permit<StoredObject>;
 
@@ -235,7 +236,8 @@ export function suits(request: ServingRequest, response: Description): boolean {
  */
 export function mayValidate(request: ServingRequest, response: Description): boolean {
   const { terms } = response;
-  if ((response.etag ?? response.lastModified) === undefined || isSuperseded(request, response)) return false;
+  const { etag, lastModified } = provingValidators(response);
+  if ((etag ?? lastModified) === undefined || isSuperseded(request, response)) return false;
   return terms.isAnonymous
     ? !isForOthers(request, response)
     : !isNeverFresh(terms, limitsOf(request, response, request.requester.consent));

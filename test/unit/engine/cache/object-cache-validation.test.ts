@@ -39,7 +39,7 @@ describe('ObjectCache: validation, HEAD and ranges', () => {
         status: 304,
         headers: {
           'cache-control': 'max-age=30',
-          etag: '"b"',
+          etag: 'W/"a"',
           'x-foo': '2',
           'x-new': '1',
           'content-length': '99',
@@ -53,7 +53,7 @@ describe('ObjectCache: validation, HEAD and ranges', () => {
         'x-trickster-result': 'engine=ObjectProxyCache; status=rhit',
         'x-foo': '2',
         'x-new': '1',
-        etag: '"b"',
+        etag: 'W/"a"',
         'content-length': '5',
         'content-type': 't',
         age: '0',
