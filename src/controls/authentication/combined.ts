@@ -37,7 +37,9 @@ export class Combined implements Authenticator {
   }
 
   authenticate(exchange: AuthExchange): Verdict | Promise<Verdict> {
-    return this.#from(0, exchange, []);
+    // An allowed address or another credential must not send a login's callback or logout to the backend.
+    const login = this.#isOneEnough ? this.#ways.find(({ serves }) => serves?.(exchange.request)) : undefined;
+    return login ? login.authenticate(exchange) : this.#from(0, exchange, []);
   }
 
   close(): void {

@@ -94,12 +94,13 @@ export const identityRemovalStep: ControlStep<IdentityRemoval> = {
 };
 
 function withAllCredentials(authenticator: Authenticator): Authenticator {
-  const { identityFields, strip, stripOwn, hideInUrl } = authenticator;
+  const { identityFields, strip, stripOwn, hideInUrl, serves } = authenticator;
   return {
     identityFields,
     strip,
     stripOwn,
     hideInUrl,
+    serves,
     close: () => authenticator.close?.(),
     authenticate: (exchange) => withNothingHidden(exchange, () => authenticator.authenticate(exchange)),
   };

@@ -28,6 +28,11 @@ export class OidcAuthenticator implements Authenticator {
     this.identityFields = new IdentityFields(policy.claimHeaders.map(({ header }) => header));
   }
 
+  readonly serves: Authenticator['serves'] = ({ path, queryStart }) => {
+    const { callbackPath, logoutPath, backChannelLogoutPath } = this.#policy;
+    return [callbackPath, logoutPath, backChannelLogoutPath].includes(path.slice(0, queryStart));
+  };
+
   authenticate(exchange: AuthExchange): Verdict | Promise<Verdict> {
     const { callbackPath, logoutPath, backChannelLogoutPath, cookies, sessions } = this.#policy;
     const path = exchange.request.path.slice(0, exchange.request.queryStart);

@@ -7,6 +7,7 @@ import type { Caller } from './caller.js';
 import type { CredentialSource } from './credentials.js';
 import type { AuthExchange } from '../exchange.js';
 import type { FieldList, Fields } from '../message/fields.js';
+import type { RequestHead } from '../message/heads.js';
 import type { IdentityFields } from '../message/identity-fields.js';
 
 /** An authentication method. It keeps no per-request state. */
@@ -20,6 +21,8 @@ export interface Authenticator extends CredentialSource {
    * Returns a promise only if the verdict is not known at once. A rejection fails closed.
    */
   authenticate(exchange: AuthExchange): Verdict | Promise<Verdict>;
+  /** Whether the request is for an endpoint of the authenticator itself, such as a login's callback or logout. */
+  readonly serves?: ((request: RequestHead) => boolean) | undefined;
   /** Called when the authenticator is no longer used. */
   close?(): void;
 }
