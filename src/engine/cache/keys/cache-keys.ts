@@ -8,7 +8,13 @@ import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import { hasUrlDerivedAuthority } from '../../pipeline/exchange/sent-authority.js';
 import { type TenantPolicy, Tenants } from '../sharing/tenants.js';
 import { hiddenCookiesOf, hiddenValuesOf, strippedCookieTest } from './hidden-fields.js';
-import { type QueryChoice, queryChoiceOf, withChosenQuery, withoutParameters } from './key-query.js';
+import {
+  parameterTest,
+  type QueryChoice,
+  queryChoiceOf,
+  withChosenQuery,
+  withoutParameters,
+} from './key-query.js';
 import { normalAuthority, normalTarget } from './normal-uri.js';
 import { type CacheKey, cacheKeyOf, RecentKeys } from '../stores/cache-key.js';
 import { fnv1a, fnv1aAfter } from '../../../shared/util/hash.js';
@@ -81,7 +87,7 @@ export class CacheKeys {
     this.#owner = owner;
     this.#entryPointOf = entryPointOf;
     this.#query = queryChoiceOf(keyQuery);
-    this.#isStripped = stripQuery && anyNameTest(stripQuery);
+    this.#isStripped = stripQuery && parameterTest(stripQuery);
     this.#isStrippedCookie = strippedCookieTest({ keyCookies, ...(stripCookies && { stripCookies }) });
     // The backend's CORS headers may apply to only one origin, whether or not Vary names Origin.
     const isCorsKept = corsMode === 'preserve' || corsMode === 'merge';

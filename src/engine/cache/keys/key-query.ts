@@ -1,5 +1,24 @@
 import type { CachePolicy, KeyQuery } from '../../../shared/ir/cache-policy.js';
-import { anyNameTest, type NameTest, nameTest } from '../../../shared/util/text/name-test.js';
+import { decodeComponent } from '../../../shared/formats/http/query-decoding.js';
+import { type NameTest, nameTest } from '../../../shared/util/text/name-test.js';
+
+/** Matches a parameter's name as it was sent. Backends decode names, so escapes count neither there nor in the patterns. */
+export function parameterTest(patterns: readonly string[]): NameTest {
+  const tests = patterns.map(nameTest);
+  const decodedTests = patterns.map((pattern): NameTest => {
+    const text = decodeComponent(pattern.replace(/\*$/, ''));
+    return pattern.endsWith('*') ? (name) => name.startsWith(text) : (name) => name === text;
+  });
+  const all = patterns.some((pattern) => decodeComponent(pattern) !== pattern)
+    ? [...tests, ...decodedTests]
+    : tests;
+  return (name) => {
+    const decoded = decodeComponent(name);
+    return (
+      all.some((matches) => matches(decoded)) || (decoded !== name && tests.some((matches) => matches(name)))
+    );
+  };
+}
 
 /** The query parameters that a policy puts into the key. */
 export class QueryChoice {
@@ -10,7 +29,7 @@ export class QueryChoice {
   constructor({ mode, names, isSorted }: KeyQuery) {
     this.#isIncluding = mode === 'include';
     this.#isSorted = isSorted;
-    this.#tests = names.map(nameTest);
+    this.#tests = names.map((name) => parameterTest([name]));
   }
 
   /** Returns `name=value` for each selected parameter as it was sent, in the same order for equivalent requests. */
@@ -57,7 +76,7 @@ export function uriReducerOf({
   stripQuery,
 }: Pick<CachePolicy, 'keyQuery' | 'stripQuery'>): (uri: string) => string {
   const choice = queryChoiceOf(keyQuery);
-  const isStripped = stripQuery && anyNameTest(stripQuery);
+  const isStripped = stripQuery && parameterTest(stripQuery);
   return (uri) => withChosenQuery(withoutParameters(uri, isStripped), choice);
 }
 
@@ -66,10 +85,17 @@ function nameOf(pair: string): string {
   return at < 0 ? pair : pair.slice(0, at);
 }
 
-/** Values of the same name keep their order, which may be significant. */
+/** Values of the same name keep their order, which may be significant. They are sorted by the name's first spelling. */
 function sortedByName(pairs: readonly string[]): readonly string[] {
   if (pairs.length < 2) return pairs;
-  const named = pairs.map((pair) => ({ pair, name: nameOf(pair) }));
+  const spellings = new Map<string, string>();
+  const named = pairs.map((pair) => {
+    const spelling = nameOf(pair);
+    const decoded = decodeComponent(spelling);
+    const name = spellings.get(decoded) ?? spelling;
+    spellings.set(decoded, name);
+    return { pair, name };
+  });
   named.sort((a, b) => (a.name === b.name ? 0 : a.name < b.name ? -1 : 1));
   return named.map(({ pair }) => pair);
 }

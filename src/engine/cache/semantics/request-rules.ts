@@ -12,7 +12,7 @@ import {
 import type { RequestHead } from '../../pipeline/exchange/message/heads.js';
 import { signedHeadersOf } from '../../pipeline/exchange/message/request-signature.js';
 import { cookieNamesOf, hasOrHad, loginCookieNamesOf, strippedCookieTest } from '../keys/hidden-fields.js';
-import { withoutParameters } from '../keys/key-query.js';
+import { parameterTest, withoutParameters } from '../keys/key-query.js';
 
 /** Matches the requests that bypass the cache under a policy. */
 export class Bypass {
@@ -57,7 +57,7 @@ export class RequestStripper {
 
   private constructor(policy: CachePolicy) {
     const { stripQuery } = policy;
-    this.#isStrippedParameter = stripQuery && anyNameTest(stripQuery);
+    this.#isStrippedParameter = stripQuery && parameterTest(stripQuery);
     this.#isStrippedCookie = strippedCookieTest(policy);
   }
 
