@@ -2,9 +2,12 @@ import { parameterNameOf, parameterValueOf } from '../../shared/formats/http/que
 import { escapeHighBytes } from '../../shared/formats/http/paths.js';
 import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/compiled-control.js';
 import type { Captures } from '../../engine/pipeline/exchange/route/path-captures.js';
-import { CONTINUE, type StepOutcome } from '../../engine/pipeline/exchange/steps/step-outcome.js';
+import { CONTINUE, RESPONDED, type StepOutcome } from '../../engine/pipeline/exchange/steps/step-outcome.js';
 import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
-import { removeEverySpelling } from '../../engine/pipeline/exchange/message/field-spellings.js';
+import {
+  removeEverySpelling,
+  valuesOfEverySpelling,
+} from '../../engine/pipeline/exchange/message/field-spellings.js';
 import type { RequestHead } from '../../engine/pipeline/exchange/message/heads.js';
 import { toFieldValue, toPathLiteral, toQueryLiteral } from '../../engine/pipeline/filters/literal.js';
 import {
@@ -16,6 +19,7 @@ import { Template } from './template.js';
 import { hasUrlDerivedAuthority } from '../../engine/pipeline/exchange/sent-authority.js';
 import { noteUrlDerivedRewrite } from '../../engine/cache/keys/cache-keys.js';
 import { parseReplacement, rewriteTarget } from '../../shared/formats/http/rewrite-target.js';
+import { createsParentSegment } from '../../shared/formats/http/path-readings.js';
 
 /** Edits query parameters in place. Untouched parameters stay as they were sent. */
 class QueryEdit {
@@ -69,11 +73,18 @@ type Edit = (request: RequestHead, exchange: StepExchange, captures?: Captures) 
 export class RequestRewriter implements CompiledControl {
   readonly editedHeaders: readonly string[] | undefined;
   readonly #edits: readonly Edit[];
+  /** The literal texts that the instructions write into the path. */
+  readonly #pathTexts: readonly string[];
   /** The instructions change the query, and use no part of the request but its URL for that. */
   readonly #derivesQueryFromUrl: boolean;
 
   constructor({ instructions }: Pick<Rewriter, 'instructions'>) {
     this.#edits = instructions.map(compile);
+    this.#pathTexts = instructions
+      .filter(([what]) => what === 'path')
+      .flatMap(([, how, first = '', second = '']) =>
+        how === 'replace' ? second : first.split(/\$(?:\d|\{\w+\})/),
+      );
     this.editedHeaders = instructions.every(([what]) => what === 'header')
       ? instructions.map((words) => words[2]?.toLowerCase() ?? '')
       : undefined;
@@ -85,11 +96,21 @@ export class RequestRewriter implements CompiledControl {
   admit(exchange: StepExchange): StepOutcome {
     const before = this.#derivesQueryFromUrl ? exchange.request.path : undefined;
     const isHostDerived = hasUrlDerivedAuthority(exchange);
-    this.edit(exchange);
+    if (this.apply(exchange) === RESPONDED) return RESPONDED;
     // The instructions for the host use only their own words and the previous host.
     if (isHostDerived) exchange.urlDerivedAuthority = exchange.request.authority;
     if (before !== undefined) noteUrlDerivedRewrite(exchange, before);
     return CONTINUE;
+  }
+
+  /** Edits the request, and refuses it if the new path would leave the directory that the instructions name. */
+  apply(exchange: StepExchange, captures?: Captures): StepOutcome {
+    const { path } = exchange.request;
+    this.edit(exchange, captures);
+    const rewritten = exchange.request.path;
+    if (rewritten === path || !createsParentSegment(rewritten, [path, ...this.#pathTexts])) return CONTINUE;
+    exchange.refuse('ambiguous-path', 'the rewritten path has a ".." segment');
+    return RESPONDED;
   }
 
   /** Templates use `captures`, or else the groups captured by the rule's path. */

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { escapeHighBytes } from '../../shared/formats/http/paths.js';
 import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/compiled-control.js';
 import type { Captures, PathCaptures } from '../../engine/pipeline/exchange/route/path-captures.js';
-import { CONTINUE, RESPONDED, type StepOutcome } from '../../engine/pipeline/exchange/steps/step-outcome.js';
+import { RESPONDED, type StepOutcome } from '../../engine/pipeline/exchange/steps/step-outcome.js';
 import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { FieldList } from '../../engine/pipeline/exchange/message/fields.js';
 import { PlainResponseHead, type RequestHead } from '../../engine/pipeline/exchange/message/heads.js';
@@ -148,7 +148,7 @@ export class RuleEvaluator implements CompiledControl {
   }
 
   admit(exchange: StepExchange): StepOutcome {
-    this.#before.admit(exchange);
+    if (this.#before.admit(exchange) === RESPONDED) return RESPONDED;
     return settle(exchange, ...this.#outcomeFor(exchange));
   }
 
@@ -182,8 +182,8 @@ function settle(
   { rewriter, redirectUrl }: CompiledOutcome,
   captures?: Captures,
 ): StepOutcome {
+  if (!redirectUrl) return rewriter.apply(exchange, captures);
   rewriter.edit(exchange, captures);
-  if (!redirectUrl) return CONTINUE;
   const location = redirectUrl.expand(exchange, captures) ?? '/';
   // Text captured from a request may contain any character.
   const literal = location.replace(/[^!-~]+/g, (part) => encodeURIComponent(part.toWellFormed()));

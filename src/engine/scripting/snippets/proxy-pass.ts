@@ -9,7 +9,7 @@ import { setAuthority, setProxyHeaders } from './header-edits.js';
 import { failingClosed, hasLeftLocation } from './snippet-control.js';
 import { type RequestTarget, type Selection, SnippetRun, type SnippetState } from './snippet-state.js';
 import type { NginxCalls } from '../../../shared/ir/snippet-controls.js';
-import { encodePath, hasDotSegment, toTargetText, decodeUri } from './uri-text.js';
+import { encodePath, decodeEscapes, isUnsafeRewrite, toTargetText, decodeUri } from './uri-text.js';
 import { findLocation } from './find-location.js';
 import { reauthorizing } from '../../pipeline/access/interactions/reauthorization.js';
 
@@ -129,6 +129,7 @@ export function passedTarget(
     ? state.expand(target)
     : `${prefix?.to ?? ''}${encodePath(uri.slice(prefix?.from.length))}${query}`;
   const [path = ''] = passed.split('?', 1);
-  const decoded = path.replace(/%2e/gi, '.').replace(/%2f/gi, '/');
-  return path.startsWith('/') && !hasDotSegment(decoded) ? toTargetText(passed) : undefined;
+  return path.startsWith('/') && !isUnsafeRewrite(decodeEscapes(path), uri)
+    ? toTargetText(passed)
+    : undefined;
 }

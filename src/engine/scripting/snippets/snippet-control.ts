@@ -32,7 +32,7 @@ import {
   type Selection,
 } from './snippet-state.js';
 import { StatementRunner } from './statement-runner.js';
-import { encodePath, hasDotSegment, toHeaderText, toTargetText } from './uri-text.js';
+import { encodePath, isUnsafeRewrite, toHeaderText, toTargetText } from './uri-text.js';
 import { CpuLimitExceeded } from '../../../shared/util/cpu-meter.js';
 import { directCache } from './snippet-caching.js';
 import type { NginxSnippets } from '../../../shared/ir/snippet-controls.js';
@@ -156,8 +156,7 @@ export class SnippetControl {
       state.run.selected.set(this.#control.key, { settings: runner.settings, state, server, target });
     };
     select();
-    if (!runner.reply && state.uri !== uri && (!state.uri.startsWith('/') || hasDotSegment(state.uri)))
-      runner.reply = { status: 400 };
+    if (!runner.reply && state.uri !== uri && isUnsafeRewrite(state.uri, uri)) runner.reply = { status: 400 };
     const hasNewPath = state.uri !== uri || normalizesPath(runner, state);
     if (runner.reply) sendReply(runner.reply, runner.settings, state);
     else if ((hasNewPath || state.args !== args) && !this.#control.keepsPath) {

@@ -1,15 +1,24 @@
 import { trimOws } from '../../../shared/formats/http/white-space.js';
 import { mergeSlashes, resolveDotSegments } from '../../../shared/formats/http/paths.js';
+import { createsParentSegment } from '../../../shared/formats/http/path-readings.js';
 
 /** nginx's `$uri`: the path decoded once, with slashes merged and dot segments resolved. */
 export function decodeUri(path: string): string {
   if (!path.includes('%')) return mergeSlashes(path);
-  const decoded = path.replace(/%([\da-f]{2})/gi, (_, hex: string) => String.fromCharCode(parseInt(hex, 16)));
-  return resolveDotSegments(mergeSlashes(decoded));
+  return resolveDotSegments(mergeSlashes(decodeEscapes(path)));
 }
 
-export function hasDotSegment(uri: string): boolean {
-  return uri.split('/').some((segment) => segment === '.' || segment === '..');
+export function decodeEscapes(path: string): string {
+  return path.replace(/%([\da-f]{2})/gi, (_, hex: string) => String.fromCharCode(parseInt(hex, 16)));
+}
+
+/** Whether a snippet must not send the decoded path `uri`, which it has built from the decoded path `received`. */
+export function isUnsafeRewrite(uri: string, received: string): boolean {
+  return (
+    !uri.startsWith('/') ||
+    uri.split('/').some((segment) => segment === '.' || segment === '..') ||
+    createsParentSegment(encodePath(uri), [encodePath(received)])
+  );
 }
 
 /** Encodes a decoded path as nginx does for a backend. */

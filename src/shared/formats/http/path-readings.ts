@@ -32,6 +32,21 @@ export function hidesParentSegment(target: string): boolean {
   return segmentedReadings(path).some((one) => one.split('/').includes('..'));
 }
 
+/**
+ * Whether a rewrite has created a `..` segment, as `/public/$1` does when `/api/?(.*)` matches `/api../admin`. The guards
+ * have not seen such a segment. `sources` are the request's path and the configured texts, whose own segments do not count.
+ */
+export function createsParentSegment(rewritten: string, sources: readonly string[]): boolean {
+  const count = countParentSegments(rewritten);
+  return count > 0 && count > sources.reduce((sum, source) => sum + countParentSegments(source), 0);
+}
+
+function countParentSegments(target: string): number {
+  if (!target.includes('..') && !target.includes('%')) return 0;
+  const segments = decodedPath(target.split('?', 1).join()).split(/[/\\]/);
+  return segments.filter((segment) => segment === '..' || segment.startsWith('..;')).length;
+}
+
 function segmentedReadings(path: string): readonly string[] {
   const decoded = decodedPath(path);
   const paths = distinct([decoded, withoutParameters(decoded), decodedPath(withoutParameters(path))]);
