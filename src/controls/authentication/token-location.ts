@@ -1,12 +1,23 @@
 /** Finds and removes a token or key in a request. A header's prefix is compared without regard to case, as schemes are. */
-import { parameterNameOf } from '../../shared/formats/http/query-decoding.js';
+import { parameterNameOf, parameterValueOf } from '../../shared/formats/http/query-decoding.js';
 import { trimOws } from '../../shared/formats/http/white-space.js';
-import { cookieOf, withoutCookie } from '../../engine/pipeline/exchange/message/cookies.js';
+import {
+  cookieOf,
+  cookiePairsOf,
+  mayBeReadAs,
+  withoutCookie,
+} from '../../engine/pipeline/exchange/message/cookies.js';
+import type { Fields } from '../../engine/pipeline/exchange/message/fields.js';
 import type { RequestHead } from '../../engine/pipeline/exchange/message/heads.js';
 import { queryParam } from '../../engine/pipeline/routing/query-string.js';
 import type { TokenLocation } from './jwt/config.js';
 import { onlyValue } from './only-value.js';
 import { fieldsWith } from '../../engine/pipeline/exchange/authentication/credentials.js';
+import {
+  otherSpellings,
+  removeEverySpelling,
+} from '../../engine/pipeline/exchange/message/field-spellings.js';
+import { isSameName } from '../../engine/base/http/header-names.js';
 
 /** The token at a location, or undefined if there is none. */
 export function tokenAt(location: TokenLocation, request: RequestHead): string | undefined {
@@ -39,7 +50,7 @@ export function withoutPrefix(value: string | undefined, prefix: string): string
 /** Removes a token from the forwarded request. */
 export function removeToken({ type, name }: TokenLocation, request: RequestHead): void {
   const { fields } = request;
-  if (type === 'header') fields.remove(name);
+  if (type === 'header') removeEverySpelling(fields, name);
   else if (type === 'query') request.path = withoutParameter(request.path, name);
   else {
     const rest = withoutCookie(fields.getAll('cookie'), name);
@@ -48,13 +59,69 @@ export function removeToken({ type, name }: TokenLocation, request: RequestHead)
   }
 }
 
+/** Removes every token but the verified one from a location, because a backend may read another copy than the gateway. */
+export function removeOtherTokens(location: TokenLocation, request: RequestHead, verified: string): void {
+  const { fields, path } = request;
+  const { name } = location;
+  if (location.type === 'header')
+    for (const spelling of [name, ...otherSpellings(fields, name)])
+      removeOtherValues(fields, { ...location, name: spelling }, verified);
+  else if (location.type === 'cookie') removeOtherCookies(fields, name, verified);
+  else {
+    const isOther = (pair: string): boolean =>
+      mayBeReadAsVariable(parameterNameOf(pair), name) && parameterValueOf(pair) !== verified;
+    const rest = withoutPairs(path, isOther);
+    if (rest !== path) request.path = rest;
+  }
+}
+
+/** A value with another scheme is no token, and may be meant for the backend. */
+function removeOtherValues(
+  fields: Fields,
+  { name, prefix }: Extract<TokenLocation, { type: 'header' }>,
+  verified: string,
+): void {
+  const values = fields.getAll(name);
+  const kept = values.filter(
+    (value) =>
+      withoutPrefix(value, prefix) === verified ||
+      !value.toLowerCase().startsWith(prefix.trim().toLowerCase()),
+  );
+  if (kept.length === values.length) return;
+  fields.remove(name);
+  for (const value of kept) fields.add(name, value);
+}
+
+function removeOtherCookies(fields: Fields, name: string, verified: string): void {
+  const pairs = cookiePairsOf(fields.getAll('cookie'));
+  const kept = pairs.filter(
+    (pair) =>
+      cookieOf([pair], name) === verified ||
+      !(mayBeReadAs(pair, name) || mayBeReadAsVariable(parameterNameOf(pair), name)),
+  );
+  if (kept.length === pairs.length) return;
+  fields.remove('cookie');
+  if (kept.length > 0) fields.add('cookie', kept.join('; '));
+}
+
+/** PHP reads `access.token` and `access_token[]` as `access_token`, and ASP.NET ignores case. */
+function mayBeReadAsVariable(name: string, wanted: string): boolean {
+  const trimmed = name.trimStart();
+  return (
+    isSameName(trimmed.slice(0, wanted.length), wanted) && /^(?:$|[[\0])/.test(trimmed.slice(wanted.length))
+  );
+}
+
 /** Removes a query parameter from a path, however its name is encoded. */
 export function withoutParameter(path: string, name: string): string {
+  return withoutPairs(path, (pair) => parameterNameOf(pair) === name);
+}
+
+function withoutPairs(path: string, isRemoved: (pair: string) => boolean): string {
   const [before = '', ...queries] = path.split('?');
-  const kept = queries
-    .join('?')
-    .split('&')
-    .filter((pair) => parameterNameOf(pair) !== name);
+  const pairs = queries.join('?').split('&');
+  const kept = pairs.filter((pair) => !isRemoved(pair));
+  if (kept.length === pairs.length) return path;
   return kept.length > 0 ? `${before}?${kept.join('&')}` : before;
 }
 

@@ -17,6 +17,10 @@ import {
 import type { TimerWheel } from '../../engine/base/time/timer-wheel.js';
 import { callService } from '../../engine/pipeline/exchange/attempts/call-service.js';
 import type { ErrorPageSource } from '../../shared/ir/error-page.js';
+import {
+  removeEverySpelling,
+  setEverySpelling,
+} from '../../engine/pipeline/exchange/message/field-spellings.js';
 
 /** The services needed to fetch error pages. */
 export interface PageServices {
@@ -102,10 +106,13 @@ export class ErrorPageService implements PageService {
     };
     for (const [name, value] of Object.entries(published)) {
       // If the value is unknown, the client must not be able to supply it.
-      if (value === undefined) fields.remove(name);
-      else fields.set(name, value);
+      removeEverySpelling(fields, name);
+      if (value !== undefined) fields.add(name, value);
     }
-    for (const { name, value } of this.#source.setHeaders) fields.set(name.toLowerCase(), value);
+    setEverySpelling(
+      fields,
+      this.#source.setHeaders.map(({ name, value }) => [name.toLowerCase(), value]),
+    );
     return fields;
   }
 }

@@ -35,6 +35,8 @@ import { type FilterLog, Sandbox } from '../../engine/scripting/sandbox/sandbox.
 import type { FilterFailureReport, FilterHook } from '../../shared/ir/filter-program.js';
 import { CPU_LIMIT_EXCEEDED, MAX_CPU_MS } from '../../shared/util/cpu-meter.js';
 import type { FilterControl } from './config.js';
+import { guardTrailers } from '../../engine/pipeline/exchange/message/field-spellings.js';
+import { isNotChecksum } from '../../engine/pipeline/exchange/message/request-trailers.js';
 
 /** For each filter and worker. */
 const LOG_LINES_PER_SECOND = 10;
@@ -103,6 +105,7 @@ class Filter implements CompiledControl {
     addToCacheKey(exchange, this.#version);
     if (hooks.includes('onBackendResponse')) effectsOf(exchange).backendHooks.push(this.#onBackendResponse);
     if (hooks[0] !== 'onRequest') return CONTINUE;
+    guardTrailers(exchange.request.fields, isNotChecksum);
     const target = exchange.request.path;
     const call = new FilterCall('onRequest', exchange);
     const fault =

@@ -4,6 +4,10 @@ import type { AuthExchange, StepExchange } from '../../engine/pipeline/exchange/
 import { compilePatternSet, type PatternSet } from '../../engine/pipeline/routing/pattern.js';
 import type { HeaderAcl } from './config.js';
 import { fieldsWith } from '../../engine/pipeline/exchange/authentication/credentials.js';
+import {
+  guardTrailers,
+  valuesOfEverySpelling,
+} from '../../engine/pipeline/exchange/message/field-spellings.js';
 
 /** Denies requests by their headers. */
 export class HeaderGuard implements CompiledControl {
@@ -18,8 +22,11 @@ export class HeaderGuard implements CompiledControl {
   admit(exchange: StepExchange & Pick<AuthExchange, 'credentials'>): StepOutcome {
     const { request, credentials } = exchange;
     for (const [name, patterns] of this.#denied) {
+      guardTrailers(request.fields, name);
       const values =
-        name === 'host' ? [request.hostname] : fieldsWith(name, request, credentials).getAll(name);
+        name === 'host'
+          ? [request.hostname]
+          : valuesOfEverySpelling(fieldsWith(name, request, credentials), name);
       if (values.every((value) => patterns.matching(value).length === 0)) continue;
       exchange.refuse('header-denied', `header ${name} is denied by ${this.#key}`);
       return RESPONDED;

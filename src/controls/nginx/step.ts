@@ -10,10 +10,14 @@ import {
 import type { NginxServerSnippet, NginxStep, NginxAuth } from './config.js';
 import { AuthenticationGuard } from '../../engine/pipeline/exchange/authentication/authentication-guard.js';
 import type { NginxCalls, NginxSnippets } from '../../shared/ir/snippet-controls.js';
+import { guardTrailers } from '../../engine/pipeline/exchange/message/field-spellings.js';
+
+const hasUnderscore = (name: string): boolean => name.includes('_');
 
 const UNDERSCORE_FILTER: CompiledControl = {
   admit: ({ request }) => {
     request.fields.removeUnderscored();
+    guardTrailers(request.fields, hasUnderscore);
     return CONTINUE;
   },
 };

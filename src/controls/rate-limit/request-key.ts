@@ -5,6 +5,11 @@ import { queryParam } from '../../engine/pipeline/routing/query-string.js';
 import { KEY_HEADER, WITH_SCHEME } from '../authentication/api-key/config.js';
 import { withoutPrefix } from '../authentication/token-location.js';
 import { fieldsWith } from '../../engine/pipeline/exchange/authentication/credentials.js';
+import {
+  guardTrailers,
+  valuesOfEverySpelling,
+} from '../../engine/pipeline/exchange/message/field-spellings.js';
+import type { Fields } from '../../engine/pipeline/exchange/message/fields.js';
 
 /** Extracts the rate limit key of a request, or `''` if the request lacks it. */
 export type RequestKey = (exchange: LimitExchange, request: Snapshot) => string;
@@ -47,13 +52,21 @@ function orAddress(valueOf: (exchange: LimitExchange) => string | undefined): Re
 function headerKey(name: string): RequestKey {
   if (name === 'host') return ({ request }) => request.hostname;
   if (name === KEY_HEADER) return apiKey;
-  return ({ request }, { fields }) => fieldsWith(name, request, undefined, fields).get(name) ?? '';
+  return (exchange, { fields }) =>
+    headerValue(exchange, fieldsWith(name, exchange.request, undefined, fields), name) ?? '';
+}
+
+/** A backend may read any of several different values, so such a request is counted by its address. */
+function headerValue(exchange: LimitExchange, fields: Fields, name: string): string | undefined {
+  guardTrailers(exchange.request.fields, name);
+  const values = valuesOfEverySpelling(fields, name);
+  return values.every((value) => value === values[0]) ? values[0] : `\n${clientNetwork(exchange)}`;
 }
 
 /** The limit counts before authentication has moved a key out of `Authorization`. */
-function apiKey({ rule }: LimitExchange, { fields }: Snapshot): string {
-  const key = fields.get(KEY_HEADER);
-  if (key !== undefined || rule?.guards?.isCredentialHeader?.(KEY_HEADER) !== true) return key ?? '';
+function apiKey(exchange: LimitExchange, { fields }: Snapshot): string {
+  const key = headerValue(exchange, fields, KEY_HEADER);
+  if (key !== undefined || exchange.rule?.guards?.isCredentialHeader?.(KEY_HEADER) !== true) return key ?? '';
   return withoutPrefix(fields.get(WITH_SCHEME.name), WITH_SCHEME.prefix) ?? '';
 }
 

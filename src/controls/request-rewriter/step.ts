@@ -164,13 +164,15 @@ function headerEdit(how: string, [header = '', ...words]: readonly string[]): Ed
   const [first = '', second = ''] = words.map(toFieldValue);
   if (how === 'expand') return expandHeader(name, first);
   return ({ fields }) => {
-    const values = fields.getAll(name);
-    if (how === 'delete' || how === 'set') removeEverySpelling(fields, name);
-    if (how === 'delete') return;
+    if (how === 'append') {
+      fields.set(name, [...fields.getAll(name), first].join(', '));
+      return;
+    }
+    const values = how === 'replace' ? valuesOfEverySpelling(fields, name) : undefined;
+    removeEverySpelling(fields, name);
     if (how === 'set') fields.add(name, first);
-    else if (how === 'append') fields.set(name, [...values, first].join(', '));
-    else if (values.length > 0)
-      fields.set(
+    else if (values && values.length > 0)
+      fields.add(
         name,
         values.join(', ').replaceAll(first, () => second),
       );

@@ -12,6 +12,10 @@ import { queryParam } from '../../engine/pipeline/routing/query-string.js';
 import { RequestRewriter } from '../request-rewriter/step.js';
 import { Template } from '../request-rewriter/template.js';
 import type { RequestRule, RequestRuleContent, RuleInput, RuleOutcome } from './config.js';
+import {
+  guardTrailers,
+  valuesOfEverySpelling,
+} from '../../engine/pipeline/exchange/message/field-spellings.js';
 
 /** Tests whether an input matches, and provides the groups that a pattern captured. */
 interface RuleMatch {
@@ -116,7 +120,10 @@ function readerOf(
     case 'param':
       return ({ path, queryStart }) => queryParam(path, name, queryStart + 1);
     case 'header':
-      return ({ fields }) => fields.get(name.toLowerCase());
+      return ({ fields }) => {
+        guardTrailers(fields, name);
+        return valuesOfEverySpelling(fields, name.toLowerCase())[0];
+      };
   }
 }
 

@@ -41,6 +41,8 @@ import {
   mediaTypeOf,
   transactionOf,
 } from './transaction.js';
+import { guardTrailers } from '../../engine/pipeline/exchange/message/field-spellings.js';
+import { isNotChecksum } from '../../engine/pipeline/exchange/message/request-trailers.js';
 
 declare module '../../engine/pipeline/access/compiled-control.js' {
   interface ControlServices {
@@ -102,8 +104,10 @@ class Firewall implements CompiledControl, BackendCheck {
   }
 
   admit(exchange: LimitExchange): StepOutcome {
-    if (this.#control.mode === 'block') exchange.addCheck(this);
-    else if (exchange.isFirstPass(this.#control.key)) exchange.addCheck(this.#observing(exchange));
+    if (this.#control.mode === 'block') {
+      guardTrailers(exchange.request.fields, isNotChecksum);
+      exchange.addCheck(this);
+    } else if (exchange.isFirstPass(this.#control.key)) exchange.addCheck(this.#observing(exchange));
     return CONTINUE;
   }
 

@@ -6,6 +6,8 @@ import type { SnippetExchange } from '../../../engine/pipeline/exchange/exchange
 import { cookieKeyOf, cookieValuesOf } from '../../../engine/pipeline/exchange/message/cookies.js';
 import type { FieldList } from '../../../engine/pipeline/exchange/message/fields.js';
 import type { RequestPart } from './config.js';
+import { otherSpellings } from '../../../engine/pipeline/exchange/message/field-spellings.js';
+import { selectHeaders } from '../../../engine/pipeline/exchange/authentication/auth-service.js';
 
 export function isCredential({ type }: RequestPart): boolean {
   return type === 'cookie' || type === 'header' || type === 'query';
@@ -38,6 +40,9 @@ export function decisionKeyOf(
     return undefined;
   // The service may decide by the claims, which a key that was written without them would not tell apart.
   const values = [...parts.map((part) => valuesOf(part, exchange)), claims?.toFlat() ?? []];
+  const { fields } = exchange.request;
+  for (const { name } of parts.filter(({ type }) => type === 'header'))
+    values.push(selectHeaders(fields, otherSpellings(fields, name.toLowerCase())));
   return hash('sha256', JSON.stringify(values), 'base64');
 }
 

@@ -3,7 +3,6 @@ import type { ServiceResponse } from '../../../engine/pipeline/exchange/attempts
 import type { UpstreamTarget } from '../../../engine/pipeline/exchange/backend/upstream.js';
 import type { SnippetExchange } from '../../../engine/pipeline/exchange/exchange.js';
 import { ownPassesOf } from '../../../engine/pipeline/exchange/message/cdn-loop.js';
-import { withHyphens } from '../../../engine/pipeline/exchange/message/field-spellings.js';
 import { FieldList, type Fields } from '../../../engine/pipeline/exchange/message/fields.js';
 import { PlainRequestHead, type RequestHead } from '../../../engine/pipeline/exchange/message/heads.js';
 import {
@@ -40,6 +39,13 @@ import {
 import { isVerifiedHeader } from '../../../engine/pipeline/exchange/authentication/caller.js';
 import { PROXY_AUTHORIZATION } from '../../../engine/base/http/known-fields.js';
 import { fieldsForService } from '../../../engine/pipeline/exchange/authentication/credentials.js';
+import { setEverySpelling } from '../../../engine/pipeline/exchange/message/field-spellings.js';
+import { canonicalName, isAlias } from '../../../engine/base/http/header-names.js';
+import {
+  correctDescription,
+  describeRequest,
+  type RoutedRequest,
+} from '../../../engine/pipeline/exchange/authentication/request-description.js';
 
 export interface AuthRequestOptions {
   readonly upstream: () => UpstreamTarget | undefined;
@@ -84,6 +90,16 @@ export interface DecisionCache {
 type Outcome = AuthOutcome & { readonly isProvoked?: true };
 
 const MAX_REMEMBERED = 20_000;
+/** The names that services for nginx and for Traefik read. */
+const ALWAYS_DESCRIBED = [
+  'x-original-url',
+  'x-original-uri',
+  'x-original-method',
+  'x-forwarded-host',
+  'x-forwarded-method',
+  'x-forwarded-uri',
+  'x-auth-request-redirect',
+];
 
 /**
  * Checks each request with a service, like nginx's `auth_request`. Any 2xx allows the request, and 5xx counts
@@ -240,7 +256,7 @@ export class ServiceAuthenticator implements Authenticator {
   #anonymousQuery({ client, originalAuthority }: SnippetExchange): PlainRequestHead {
     const host = /^[a-z\d.-]{1,253}(?=:|$)/i.exec(originalAuthority)?.[0] ?? 'localhost';
     const { authority = host, method = 'GET', path, scheme } = this.#options;
-    const fields = new FieldList(['x-forwarded-host', host, 'x-forwarded-proto', client.scheme]);
+    const fields = new FieldList(['x-forwarded-proto', client.scheme]);
     fields.set('x-forwarded-for', client.address);
     this.#describe({ client, originalAuthority: host, originalMethod: 'GET', originalPath: '/' }, fields);
     return new PlainRequestHead({ method, scheme, authority, path, fields });
@@ -270,23 +286,21 @@ export class ServiceAuthenticator implements Authenticator {
     this.#claimsOf(exchange)?.forEach((name, value) => {
       if (!request.fields.has(name) && (allowed?.has(name) ?? true)) fields.add(name, value);
     });
+    correctDescription(fields, exchange);
     this.#describe(exchange, fields);
-    // A service that reads headers as CGI variables must not find the client's spelling beside the gateway's.
-    for (const name of fields.underscoredNames())
-      if (fields.has(withHyphens(name)) && request.fields.has(name)) fields.remove(name);
+    // A service that reads headers as CGI variables must not find the client's alias beside the usual spelling.
+    for (const name of fields.unusualNames().filter(isAlias))
+      if (fields.has(canonicalName(name)) && request.fields.has(name)) fields.remove(name);
     return fields;
   }
 
-  #describe({ client, originalAuthority, originalMethod, originalPath }: Original, fields: FieldList): void {
-    // The names that services for nginx and for Traefik read.
-    // The service decides about the host that selected the backend. A proxy may pass on a forged `X-Forwarded-Host`.
-    fields.set('x-original-url', `${client.scheme}://${originalAuthority}${originalPath}`);
-    fields.set('x-original-method', originalMethod);
-    fields.set('x-forwarded-method', originalMethod);
-    fields.set('x-forwarded-uri', originalPath);
-    fields.set('x-auth-request-redirect', originalPath);
-    fields.set('x-real-ip', client.address);
-    for (const { name, value } of this.#options.setHeaders) fields.set(name.toLowerCase(), value);
+  #describe(request: RoutedRequest, fields: FieldList): void {
+    describeRequest(fields, request, ALWAYS_DESCRIBED);
+    fields.set('x-real-ip', request.client.address);
+    setEverySpelling(
+      fields,
+      this.#options.setHeaders.map(({ name, value }) => [name.toLowerCase(), value]),
+    );
   }
 
   /** The client's `Proxy-Authorization`, and its values of the headers that this service returns. Other steps see neither. */
@@ -342,8 +356,6 @@ function detailOf(failure: AuthOutcome): string {
 }
 
 /** What a query says about the client's request. */
-type Original = Pick<SnippetExchange, 'client' | 'originalAuthority' | 'originalMethod' | 'originalPath'>;
-
 /** Relays the service's own response, except for a 304, which would make the client use its cache. */
 function refusal({ status, fields, body }: ServiceResponse): Verdict {
   return {

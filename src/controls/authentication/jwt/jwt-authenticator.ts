@@ -13,7 +13,14 @@ import {
 import { quoted } from '../authenticator.js';
 import { ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
 import { IdentityFields } from '../../../engine/pipeline/exchange/message/identity-fields.js';
-import { headerOf, hiderOf, removeToken, tokenAt, withoutParameter } from '../token-location.js';
+import {
+  headerOf,
+  hiderOf,
+  removeOtherTokens,
+  removeToken,
+  tokenAt,
+  withoutParameter,
+} from '../token-location.js';
 import type { TokenLocation } from './config.js';
 import {
   claimText,
@@ -96,7 +103,13 @@ export class JwtAuthenticator implements Authenticator {
       // The access log records the original path, which must not reveal the token.
       if (location.type === 'query') exchange.redactUrl((url) => withoutParameter(url, location.name));
       const key = keyOf(token);
-      return this.#known.get(key, now()) ?? this.#verify(token, key, location);
+      const finish = (verdict: Verdict): Verdict => {
+        if (verdict.allowed && !exchange.closed)
+          for (const place of places) removeOtherTokens(place, exchange.request, token);
+        return verdict;
+      };
+      const cached = this.#known.get(key, now());
+      return cached ? finish(cached) : this.#verify(token, key, location).then(finish);
     }
     // RFC 6750 section 3.1: a request without a token gets no error code.
     return denial(401, 'the token is missing', this.#challenge);

@@ -1,6 +1,6 @@
 /** Character classes of RFC 9110 and 3986 as tables: 0 means the byte is not in the class. */
 
-/** `token` (RFC 9110 section 5.6.2); `_` has the value 2, since some backends take it for `-`. */
+/** `token` (RFC 9110 section 5.6.2). Separators other than `-` have the value 2, because some backends take them for `-`. */
 export const TOKEN = new Uint8Array(256);
 /** A field value. RFC 9110 section 5.5 lets a recipient keep all control characters but NUL, CR and LF. */
 export const VALUE = new Uint8Array(256);
@@ -19,8 +19,8 @@ export const UNRESERVED = new Uint8Array(256);
 export const AUTHORITY = new Uint8Array(256);
 
 const ALPHANUMERIC = '0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz';
-for (const c of ALPHANUMERIC + "!#$%&'*+-.^_`|~") TOKEN[c.charCodeAt(0)] = 1;
-TOKEN[0x5f] = 2;
+for (const c of `${ALPHANUMERIC}-`) TOKEN[c.charCodeAt(0)] = 1;
+for (const c of "!#$%&'*+.^_`|~") TOKEN[c.charCodeAt(0)] = 2;
 for (let i = 1; i < 256; i++) if (i !== 0x0a && i !== 0x0d) VALUE[i] = 1;
 for (let i = 0x21; i < 0x7f; i++) TARGET[i] = 1;
 TARGET.fill(NEEDS_ESCAPE, 0x80);

@@ -2,6 +2,8 @@
  * Numeric ids of the headers that the engine inspects, so that a received name is compared once and never
  * becomes a string. The ids are below 32, so a bit mask records which of them a message has.
  */
+import { canonicalName, isAlias } from './header-names.js';
+
 export const HOST = 1;
 export const CONTENT_LENGTH = 2;
 export const TRANSFER_ENCODING = 3;
@@ -89,15 +91,14 @@ const PROXY_CLAIM =
 
 /** Whether a header is a claim of a proxy, other than those from which the client is resolved. */
 export function isProxyClaim(name: string): boolean {
-  return PROXY_CLAIM.test(name.replaceAll('_', '-')) && !FORWARDED_NAMES.has(name);
+  return PROXY_CLAIM.test(canonicalName(name)) && !FORWARDED_NAMES.has(name);
 }
 
 /** The one decision which request headers a peer must not supply. `name` is in lower case. */
 export function isForged(name: string, isTrusted: boolean): boolean {
-  if (!name.includes('_')) return !isTrusted && (FORWARDED_NAMES.has(name) || PROXY_CLAIM.test(name));
-  // Backends that read headers as CGI variables take `x_real_ip` for `x-real-ip`. Proxies write only certificate
-  // headers in that spelling, as Apache does with `SSL_CLIENT_CERT`.
-  const plain = name.replaceAll('_', '-');
+  if (!isAlias(name)) return !isTrusted && (FORWARDED_NAMES.has(name) || PROXY_CLAIM.test(name));
+  // Proxies write only certificate headers as aliases, as Apache does with `SSL_CLIENT_CERT`.
+  const plain = canonicalName(name);
   if (FORWARDED_NAMES.has(plain) || RESULT_NAMES.has(plain) || plain.startsWith('x-forwarded-')) return true;
   return !isTrusted && PROXY_CLAIM.test(plain);
 }
@@ -130,6 +131,24 @@ export const NEVER_FORWARDED_NAMES: ReadonlySet<string> = new Set([
 /** Headers that only the gateway may set, so a client must not send them. */
 export const RESULT_NAMES: ReadonlySet<string> = new Set(['x-trickster-result', 'cache-status']);
 
+/**
+ * Frameworks select another response by these request headers, often without `Vary`. They are therefore part of the cache
+ * key when a client sends them.
+ */
+export const SELECTOR_NAMES: ReadonlySet<string> = new Set(
+  `hx-boosted hx-history-restore-request hx-request hx-target hx-trigger hx-trigger-name next-router-prefetch
+  next-router-segment-prefetch next-router-state-tree next-url rsc turbo-frame x-envoy-original-host x-envoy-original-path
+  x-forwarded-prefix x-forwarded-scheme x-http-method x-http-method-override x-method-override x-middleware-prefetch
+  x-nextjs-data x-original-host x-original-uri x-original-url x-requested-with x-rewrite-url x-scheme`.split(
+    /\s+/,
+  ),
+);
+
+/** Whether codecs record this name for `Fields.unusualNames`. */
+export function isUnusual(name: string): boolean {
+  return SELECTOR_NAMES.has(name) || isAlias(name);
+}
+
 interface KnownName {
   readonly bytes: DataView;
   readonly id: number;
@@ -141,6 +160,8 @@ const DISPATCH: (KnownName | undefined)[] = Array.from({ length: 1024 }, () => u
 const ID_BY_NAME = new Map<string, number>(SINGLE);
 /** A separate ID for the headers that are removed only from requests. */
 export const RESULT = 25;
+/** The ID of all {@link SELECTOR_NAMES}. It has no bit in the mask. */
+export const SELECTOR = -1;
 
 function register(name: string, id: number): void {
   const slot = (name.length << 5) | (name.charCodeAt(0) & 31);
@@ -151,6 +172,7 @@ for (const [name, id] of SINGLE) register(name, id);
 for (const name of FORWARDED_NAMES) register(name, FORWARDED);
 for (const name of NEVER_FORWARDED_NAMES) register(name, NEVER_FORWARDED);
 for (const name of RESULT_NAMES) register(name, RESULT);
+for (const name of SELECTOR_NAMES) register(name, SELECTOR);
 
 /** Returns the ID of the token at `view[start, start + length)`, or 0. */
 export function knownId(view: DataView, start: number, length: number): number {

@@ -19,6 +19,8 @@ import { normalAuthority, normalTarget } from './normal-uri.js';
 import { type CacheKey, cacheKeyOf, RecentKeys } from '../stores/cache-key.js';
 import { fnv1a, fnv1aAfter } from '../../../shared/util/hash.js';
 import { anyNameTest, type NameTest } from '../../../shared/util/text/name-test.js';
+import { canonicalName } from '../../base/http/header-names.js';
+import { SELECTOR_NAMES } from '../../base/http/known-fields.js';
 
 /** The number of hosts whose key prefixes are cached. */
 const KEPT_HOSTS = 1024;
@@ -68,6 +70,8 @@ export class CacheKeys {
   readonly #isStrippedCookie: NameTest | undefined;
   readonly #headers: readonly string[];
   readonly #cookies: readonly string[];
+  /** Matches the headers that the policy already has in the key, or ignores. */
+  readonly #isListed: NameTest;
   /** A time-series backend selects the tenant in the same way on all of its paths. */
   readonly #tenants: Tenants | undefined;
   /** The key depends on the whole URL and on no other part of the request. */
@@ -93,6 +97,7 @@ export class CacheKeys {
     const isCorsKept = corsMode === 'preserve' || corsMode === 'merge';
     this.#headers = isCorsKept ? [...keyHeaders, 'origin'] : keyHeaders;
     this.#cookies = keyCookies;
+    this.#isListed = anyNameTest([...keyHeaders, ...(policy.keyIgnoredHeaders ?? [])]);
     this.#tenants = provider === undefined ? undefined : new Tenants(policy);
     this.#isUrlAll = !this.#query && !this.#tenants && this.#headers.length === 0 && keyCookies.length === 0;
   }
@@ -118,8 +123,7 @@ export class CacheKeys {
         this.#beginning + conceal(this.#chosenUrlPart(exchange, keyUrl) + this.#addedParts(exchange)),
       );
     const target = withoutParameters(originalPath, this.#isStripped);
-    const isUrlAll = this.#isUrlAll && addedKeyOf(exchange) === '' && hasUrlDerivedAuthority(exchange);
-    if (isUrlAll && request.path === target) return this.#keyOfPath(target);
+    if (request.path === target && this.#addsNothing(exchange)) return this.#keyOfPath(target);
     const url = this.#query ? chosenQuery(target, this.#query) : keyPart(target);
     return cacheKeyOf(
       this.#beginning + url + conceal(this.#rewrittenPart(exchange, target) + this.#addedParts(exchange)),
@@ -140,6 +144,15 @@ export class CacheKeys {
 
   normalUri(uri: string): string {
     return withChosenQuery(withoutParameters(uri, this.#isStripped), this.#query);
+  }
+
+  #addsNothing(exchange: Exchange): boolean {
+    return (
+      this.#isUrlAll &&
+      addedKeyOf(exchange) === '' &&
+      hasUrlDerivedAuthority(exchange) &&
+      this.#selectorPart(exchange) === ''
+    );
   }
 
   #keyOfPath(path: string): CacheKey {
@@ -178,7 +191,21 @@ export class CacheKeys {
     // A digest, because the tenant's key holds credentials.
     const tenant = this.#tenants?.keyOf(exchange) ?? '';
     if (tenant !== '') key += `t${digestOf('sha256', tenant, 'base64url')}`;
-    return key + this.hiddenPart(request.fields) + addedKeyOf(exchange);
+    return key + this.hiddenPart(request.fields) + addedKeyOf(exchange) + this.#selectorPart(exchange);
+  }
+
+  /** Covers the client's `SELECTOR_NAMES` in any spelling. The key of a time-series tenant already has them. */
+  #selectorPart(exchange: Exchange): string {
+    const { fields } = exchange.request;
+    const unusual = fields.unusualNames();
+    if (unusual.length === 0 || this.#tenants) return '';
+    const lines = [...new Set(unusual)].sort().flatMap((name) => {
+      const canonical = canonicalName(name);
+      if (!SELECTOR_NAMES.has(canonical) || this.#isListed(canonical)) return [];
+      const values = fields.getAll(name);
+      return values.every((value) => selectsNothing(canonical, value, exchange)) ? [] : [[name, values]];
+    });
+    return lines.length === 0 ? '' : `v${keyPart(JSON.stringify(lines))}`;
   }
 
   /**
@@ -222,6 +249,15 @@ export class CacheKeys {
     }
     return text;
   }
+}
+
+/** Proxies send some of these headers with every request, and only repeat the request in them. */
+function selectsNothing(name: string, value: string, { request, client }: Exchange): boolean {
+  // Android's WebView sends the name of its application.
+  if (name === 'x-requested-with') return !/XMLHttpRequest/i.test(value);
+  if (name.endsWith('scheme')) return value === client.scheme;
+  if (name.endsWith('host')) return value === request.authority;
+  return /^x-.*-(?:path|ur[il])$/.test(name) && value === request.path;
 }
 
 /** The URI of the client's request in the spelling that purges and invalidation look for. */

@@ -1,4 +1,7 @@
-/** What steps have removed from a request. Bypass rules and keys hold for the request as received and as sent. */
+/**
+ * What a lookup of one header name misses: the values that steps have removed, and those of other spellings. Bypass rules
+ * and keys apply to the request as received and as sent.
+ */
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import { anyNameTest, type NameTest } from '../../../shared/util/text/name-test.js';
 import {
@@ -9,12 +12,15 @@ import {
   lenientCookieNameOf,
 } from '../../pipeline/exchange/message/cookies.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
+import { otherSpellings } from '../../pipeline/exchange/message/field-spellings.js';
 
 /** No policy can list this name, so a cookie that hides another is never harmless, whatever their names. */
 const AMBIGUOUS = ';';
 
 export function hasOrHad(request: Fields, name: string): boolean {
-  return request.has(name) || request.removedValues(name).length > 0;
+  return (
+    request.has(name) || request.removedValues(name).length > 0 || aliasLinesOf(request, name).length > 0
+  );
 }
 
 /**
@@ -46,12 +52,23 @@ export function loginCookieNamesOf(request: Fields): readonly string[] {
   return cookiePairsOf(request.removedValues('cookie')).map(cookieNameOf).filter(isLoginCookie);
 }
 
-/** The values that the header had, and that the backend does not receive. */
+/** The values that the header had and that the backend does not receive, then those of its other spellings. */
 export function hiddenValuesOf(request: Fields, name: string): readonly string[] {
   const removed = request.removedValues(name);
-  if (removed.length === 0) return removed;
+  const aliases = aliasLinesOf(request, name);
+  if (removed.length === 0) return aliases;
   const sent = request.getAll(name);
-  return removed.filter((value) => !sent.includes(value));
+  return [...removed.filter((value) => !sent.includes(value)), ...aliases];
+}
+
+/** Returns a line for each other spelling that the request has or had. The line feeds tell it from a header's value. */
+export function aliasLinesOf(request: Fields, name: string): readonly string[] {
+  const spellings = otherSpellings(request, name);
+  if (spellings.length === 0) return spellings;
+  return spellings.flatMap((other) => {
+    const values = [...request.getAll(other), ...request.removedValues(other).map((value) => `\n${value}`)];
+    return values.length === 0 ? [] : [other, ...values].join('\n');
+  });
 }
 
 /** The `name=value` pairs that the request had, and that the backend does not receive. */

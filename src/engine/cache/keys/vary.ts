@@ -3,7 +3,7 @@ import { hash } from 'node:crypto';
 import { trimOws, trimToVisible } from '../../../shared/formats/http/white-space.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import type { Description, Selector } from '../stored-response.js';
-import { hiddenCookiesOf, hiddenValuesOf } from './hidden-fields.js';
+import { aliasLinesOf, hiddenCookiesOf, hiddenValuesOf } from './hidden-fields.js';
 import { roleOf } from '../sharing/known-headers.js';
 
 /** The values of the request headers that a response's Vary names (RFC 9111 §4.1). */
@@ -52,9 +52,12 @@ const PREFERENCES: ReadonlySet<string> = new Set(['accept-charset', 'accept-enco
 /** Steps normalize these headers to get fewer variants. They describe a client's software, and identify no user. */
 const NEGOTIATING: ReadonlySet<string> = new Set([...PREFERENCES, 'accept', 'user-agent']);
 
-/** Whether the forwarded value alone selects the variant, because no step removed a value that matters. */
+/** Whether the forwarded value alone selects the variant, because no removed value or other spelling matters. */
 export function isUntouched(request: Fields, name: string): boolean {
-  return request.removedValues(name).length === 0 || NEGOTIATING.has(name);
+  return (
+    (request.removedValues(name).length === 0 || NEGOTIATING.has(name)) &&
+    aliasLinesOf(request, name).length === 0
+  );
 }
 
 /**

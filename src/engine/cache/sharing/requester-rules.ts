@@ -12,7 +12,13 @@ import {
 } from '../../pipeline/exchange/authentication/caller.js';
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
-import { cookieNamesOf, hasOrHad, hiddenValuesOf, loginCookieNamesOf } from '../keys/hidden-fields.js';
+import {
+  aliasLinesOf,
+  cookieNamesOf,
+  hasOrHad,
+  hiddenValuesOf,
+  loginCookieNamesOf,
+} from '../keys/hidden-fields.js';
 import { isAnalyticsCookie } from './known-cookies.js';
 
 export type RequesterPolicy = Pick<
@@ -104,7 +110,9 @@ export class RequesterRules {
   removedCredentialOf(exchange: Sender): string | undefined {
     const { fields } = exchange.request;
     return CREDENTIAL_HEADERS.find(
-      (name) => fields.removedValues(name).length > 0 && !this.isHarmless(exchange, name),
+      (name) =>
+        (fields.removedValues(name).length > 0 || aliasLinesOf(fields, name).length > 0) &&
+        !this.isHarmless(exchange, name),
     );
   }
 

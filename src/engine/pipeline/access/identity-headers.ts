@@ -13,12 +13,13 @@ import {
   type TrustLevel,
 } from '../../../shared/ir/request-order.js';
 import type { StepExchange } from '../exchange/exchange.js';
-import { removeEverySpelling, withHyphens } from '../exchange/message/field-spellings.js';
+import { removeEverySpelling } from '../exchange/message/field-spellings.js';
 import { historyOf } from '../exchange/steps/step-history.js';
 import { FieldList } from '../exchange/message/fields.js';
 import { IdentityFields } from '../exchange/message/identity-fields.js';
 import type { CompiledControl } from './compiled-control.js';
 import { isForwardingHeader } from '../exchange/client-address/resolve-client.js';
+import { isSameName } from '../../base/http/header-names.js';
 
 /** An authenticator that sets identity headers. Its control may be replaced without recompiling the rule. */
 export interface IdentitySource {
@@ -102,9 +103,7 @@ export function identityRemoval(
     for (const name of names) {
       // Keep a header that is already verified, by a listener's filter or by the previous rule of a rerouted
       // request.
-      const isVerified = caller?.identity.some(
-        (text, index) => index % 2 === 0 && withHyphens(text) === name,
-      );
+      const isVerified = caller?.identity.some((text, index) => index % 2 === 0 && isSameName(text, name));
       if (isVerified === true) continue;
       // After a reroute, drop the client's value that was saved for the previous rule's authenticator.
       if (!claimed.includes(name)) exchange.history?.claims?.remove(name);
@@ -144,7 +143,7 @@ function namesDueBy(sources: readonly IdentitySource[], at: number): readonly st
 }
 
 export function listsHeader({ allowedResponseHeaders: names }: ExternalAuth, name: string): boolean {
-  return names.some((one) => withHyphens(one.toLowerCase()) === withHyphens(name));
+  return names.some((one) => isSameName(one, name));
 }
 
 /** Whether one of the services may set this request header. A gRPC service may set any header. */

@@ -15,7 +15,7 @@ import { keepUnattendedUpload } from './body/unattended-uploads.js';
 import type { Caller } from './authentication/caller.js';
 import type { Client } from './client-address/client.js';
 import type { Credentials } from './authentication/credentials.js';
-import { resolveClient, withoutForgedTrailers } from './client-address/resolve-client.js';
+import { resolveClient } from './client-address/resolve-client.js';
 import type { CacheDirectives } from './caching/cache-directives.js';
 import type { DownstreamContext, DownstreamStream } from './downstream/downstream.js';
 import type { Termination } from './exchange-record.js';
@@ -50,6 +50,7 @@ import { RequestStages } from './steps/request-stages.js';
 import type { ErrorPages } from './gateway-responses/error-pages.js';
 import { Tunnel } from './tunnel.js';
 import type { StepHistory } from './steps/step-history.js';
+import { forwardedTrailers } from './message/request-trailers.js';
 
 /**
  * The implementation of {@link Exchange}. It holds the log record, receives the request body and ends the
@@ -367,16 +368,15 @@ export class HttpExchange implements ExchangeState, InboundExchange {
     return outcome;
   }
 
-  onRequestTrailers(received: Fields): void {
+  onRequestTrailers(trailers: Fields): void {
     if (this.closed || this.response.awaitsPage) return;
-    const trailers = withoutForgedTrailers(received);
     // Read the stream first: an attempt that starts inside `receiveTrailers` sends the trailers itself.
     const upstream = this.#fetch?.stream;
-    this.body.receiveTrailers(trailers, new BodyChunk().clear(true));
+    this.body.receiveTrailers(trailers.toList(), new BodyChunk().clear(true));
     if (!upstream) return;
     this.clock.requestSent();
     this.#fetch?.attempt?.sent(true, false);
-    upstream.sendTrailers(trailers);
+    upstream.sendTrailers(forwardedTrailers(this, trailers));
   }
 
   pauseBody(): void {

@@ -5,6 +5,7 @@ import type { FastCgi } from '../../../shared/ir/upstream.js';
 import type { RequestSender } from '../../pipeline/exchange/backend/upstream.js';
 import type { RequestHead } from '../../pipeline/exchange/message/heads.js';
 import { PSEUDONYM } from '../../pipeline/exchange/message/own-fields.js';
+import { isAlias } from '../../base/http/header-names.js';
 
 /**
  * Converts a request to the meta-variables of RFC 3875 section 4.1, plus those that applications expect from web
@@ -83,7 +84,7 @@ function fieldVariables({ fields }: RequestHead): ReadonlyMap<string, string> {
   const variables = new Map<string, string>();
   fields.forEach((name, value) => {
     // `x_user` would be mistaken for `x-user`, and libraries treat HTTP_PROXY as a setting (CVE-2016-5385).
-    if (/[^a-z0-9-]/.test(name) || name === 'proxy') return;
+    if (isAlias(name) || name === 'proxy') return;
     const variable = `HTTP_${name.toUpperCase().replaceAll('-', '_')}`;
     const before = variables.get(variable);
     variables.set(

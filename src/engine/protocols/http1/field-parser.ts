@@ -107,13 +107,15 @@ export class FieldParser {
       if (!fields.append(nameStart, nameEnd, valueStart, valueEnd)) return this.#refuse('headers-too-large');
       const id = known.knownId(view, nameStart, nameEnd - nameStart);
       if (known.isEndToEnd(id)) fields.identify(id);
-      else if (id !== 0) {
+      else if (id > 0) {
         if (!this.#record(id, buffer, fields)) return REFUSED;
       } else if (
         this.#section === 'request' &&
-        ((marks & 2) !== 0 || known.mayBeProxyClaim(view, nameStart, nameEnd - nameStart))
+        (id === known.SELECTOR ||
+          (marks & 2) !== 0 ||
+          known.mayBeProxyClaim(view, nameStart, nameEnd - nameStart))
       ) {
-        this.#dropForged(buffer.toString('latin1', nameStart, nameEnd).toLowerCase(), fields);
+        this.#inspectName(buffer.toString('latin1', nameStart, nameEnd).toLowerCase(), fields);
       }
     }
   }
@@ -244,9 +246,9 @@ export class FieldParser {
     return false;
   }
 
-  #dropForged(name: string, fields: RawFields): void {
+  #inspectName(name: string, fields: RawFields): void {
     if (known.isForged(name, this.trusted)) fields.dropLast();
-    else if (name.includes('_')) fields.recordUnderscored(name);
+    else if (known.isUnusual(name)) fields.recordUnusual(name);
   }
 
   /** Earlier lines with these names were dropped, so only the last field can match. */

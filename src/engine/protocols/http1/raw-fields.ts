@@ -33,6 +33,8 @@ export class RawFields implements Fields {
   count = 0;
   /** Bit per known id that is present and visible. */
   mask = 0;
+  replacedNames: Fields['replacedNames'] = undefined;
+  guardedNames: Fields['guardedNames'] = undefined;
   /** A bit for the length of each received name, modulo 32. Most lookups are for absent names, and end here. */
   #lengths = 0;
   readonly #capacity: number;
@@ -46,7 +48,7 @@ export class RawFields implements Fields {
   #added = 0;
   /** See {@link bitOfName}. Removed names keep their bits. */
   #addedBits = 0;
-  #underscored: string[] | undefined = undefined;
+  #unusual: string[] | undefined = undefined;
   #removals: Removals | undefined = undefined;
 
   constructor(capacity = 100) {
@@ -60,7 +62,9 @@ export class RawFields implements Fields {
     this.count = 0;
     this.mask = 0;
     this.#lengths = 0;
-    this.#underscored = undefined;
+    this.#unusual = undefined;
+    this.replacedNames = undefined;
+    this.guardedNames = undefined;
     this.#removals = undefined;
     this.#added = 0;
     this.#addedBits = 0;
@@ -239,13 +243,13 @@ export class RawFields implements Fields {
     }
   }
 
-  /** The parser reports each received name that contains `_`, in lower case. */
-  recordUnderscored(name: string): void {
-    (this.#underscored ??= []).push(name);
+  /** The parser reports each unusual name of a request, in lower case. */
+  recordUnusual(name: string): void {
+    (this.#unusual ??= []).push(name);
   }
 
-  underscoredNames(): readonly string[] {
-    return this.#underscored ?? NO_NAMES;
+  unusualNames(): readonly string[] {
+    return this.#unusual ?? NO_NAMES;
   }
 
   toList(): FieldList {
@@ -253,7 +257,7 @@ export class RawFields implements Fields {
     this.forEach((name, value) => {
       flat.push(name, value);
     });
-    return new FieldList(flat, undefined, this.#removals);
+    return new FieldList(flat, undefined, this.#removals).withRecordsOf(this, this.unusualNames());
   }
 
   writeHttp1(target: Buffer, offset: number): number {

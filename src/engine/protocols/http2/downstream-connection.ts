@@ -31,7 +31,7 @@ import { Http2Connection } from './http2-connection.js';
 import type { Http2Stream } from './http2-stream.js';
 import { inboundGather } from './inbound-gather.js';
 import { CLIENT_PREFACE } from '../../base/http/preface.js';
-import { MALFORMED, readRequest, type RequestTemplate } from './request-head.js';
+import { MALFORMED, readRequest, requestFieldsOf, type RequestTemplate } from './request-head.js';
 
 /** The options that all HTTP/2 connections of a worker share. */
 export interface Http2DownstreamOptions {
@@ -241,7 +241,7 @@ export class Http2DownstreamConnection extends Http2Connection<
       authority: template.authority,
       hostname: template.hostname,
       path: template.path,
-      fields: block.list(template.fields),
+      fields: requestFieldsOf(template, block),
       proxyAuthorization: template.proxyAuthorization,
       contentLength: ends || isTunnel ? 0 : contentLength,
       protocol: '2.0',

@@ -1,13 +1,15 @@
 import type { RequestFault } from '../../../shared/causes/message-causes.js';
 import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
+import type { FieldList } from '../../pipeline/exchange/message/fields.js';
 import { hostnameOf } from '../../pipeline/exchange/message/heads.js';
 import { isAuthority } from '../../base/http/authority.js';
 import { TARGET, TOKEN } from '../../base/http/characters.js';
 import {
+  isForged,
+  isUnusual,
   NEVER_FORWARDED_NAMES,
   PROXY_AUTHORIZATION,
   RESULT_NAMES,
-  isForged,
 } from '../../base/http/known-fields.js';
 import { needsNormalising, normalisePath } from '../../base/http/normalise-path.js';
 import { isConnectionSpecific, parseContentLength } from './field-rules.js';
@@ -30,6 +32,7 @@ export interface RequestTemplate {
   readonly acceptsTrailers: boolean;
   readonly bytes: number;
   readonly proxyAuthorization: readonly string[] | undefined;
+  readonly unusualNames: readonly string[];
   /** The forwarded fields, as alternating names and values. */
   readonly fields: string[];
 }
@@ -46,6 +49,7 @@ interface Draft {
   acceptsTrailers: boolean;
   cookies: string;
   proxyAuthorization: string[] | undefined;
+  unusualNames: string[] | undefined;
   readonly fields: string[];
 }
 
@@ -68,6 +72,7 @@ export function readRequest(fields: readonly string[], trusted: boolean): Reques
     acceptsTrailers: false,
     cookies: '',
     proxyAuthorization: undefined,
+    unusualNames: undefined,
     fields: [],
   };
   let at = 0;
@@ -81,6 +86,16 @@ export function readRequest(fields: readonly string[], trusted: boolean): Reques
   }
   if (draft.cookies !== '') draft.fields.push('cookie', draft.cookies);
   return finish(draft, sizeOf(fields));
+}
+
+/** Returns the fields of one request with this template. */
+export function requestFieldsOf(
+  template: RequestTemplate,
+  block: { list(flat: string[]): FieldList },
+): FieldList {
+  const fields = block.list(template.fields);
+  fields.receivedUnusualNames = template.unusualNames;
+  return fields;
 }
 
 function sizeOf(texts: readonly string[]): number {
@@ -117,6 +132,7 @@ function takePseudoField(draft: Draft, name: string, value: string): boolean {
   }
 }
 
+const NO_NAMES: readonly string[] = [];
 const LONGEST_KEPT_NAME = 64;
 /**
  * Caches header names that need no special handling, whether or not the peer is trusted, to skip the checks
@@ -159,7 +175,8 @@ function takeField(draft: Draft, name: string, value: string, trusted: boolean):
       if (name === PROXY_AUTHORIZATION) (draft.proxyAuthorization ??= []).push(value);
       if (NEVER_FORWARDED_NAMES.has(name) || RESULT_NAMES.has(name)) return true;
       if (isForged(name, trusted)) return true;
-      if (name.length <= LONGEST_KEPT_NAME && !isForged(name, false)) ordinaryNames.set(name, true);
+      if (isUnusual(name)) (draft.unusualNames ??= []).push(name);
+      else if (name.length <= LONGEST_KEPT_NAME && !isForged(name, false)) ordinaryNames.set(name, true);
   }
   draft.fields.push(name, value);
   return true;
@@ -206,6 +223,7 @@ function finish(draft: Draft, bytes: number): RequestTemplate | RequestFault {
     acceptsTrailers: draft.acceptsTrailers,
     bytes,
     proxyAuthorization: draft.proxyAuthorization,
+    unusualNames: draft.unusualNames ?? NO_NAMES,
     fields: draft.fields,
   };
 }

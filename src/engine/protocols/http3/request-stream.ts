@@ -10,7 +10,7 @@ import { FieldList, type Fields } from '../../pipeline/exchange/message/fields.j
 import { PlainRequestHead, type ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import { PROXY_STATUS, proxyStatusOf } from '../../pipeline/exchange/gateway-responses/proxy-status.js';
 import { readTrailers } from '../http2/field-rules.js';
-import { MALFORMED, readRequest, type RequestTemplate } from '../http2/request-head.js';
+import { MALFORMED, readRequest, requestFieldsOf, type RequestTemplate } from '../http2/request-head.js';
 import { BROKEN, FINISHED, NOTHING_YET, type QuicStream, type StreamInflow } from '../quic/quic.js';
 import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../../transport/transport.js';
 import { ERROR } from './frames.js';
@@ -379,7 +379,7 @@ export class Http3RequestStream implements DownstreamStream {
       authority: request.authority,
       hostname: request.hostname,
       path: request.path,
-      fields: section.list(request.fields),
+      fields: requestFieldsOf(request, section),
       proxyAuthorization: request.proxyAuthorization,
       contentLength: body.last && body.length === 0 ? 0 : request.contentLength,
       protocol: '3.0',

@@ -17,7 +17,10 @@ import { directivesOf } from '../../pipeline/exchange/caching/cache-directives.j
 import { isIdentified } from '../../pipeline/exchange/exchange-record.js';
 import type { BackendEntry, FilterExchange } from '../../pipeline/exchange/exchange.js';
 import { cookieOf } from '../../pipeline/exchange/message/cookies.js';
-import { removeEverySpelling, withHyphens } from '../../pipeline/exchange/message/field-spellings.js';
+import {
+  removeEverySpelling,
+  valuesOfEverySpelling,
+} from '../../pipeline/exchange/message/field-spellings.js';
 import { FieldList, type Fields } from '../../pipeline/exchange/message/fields.js';
 import { toFieldValue } from '../../pipeline/filters/literal.js';
 import { isForged } from '../../base/http/known-fields.js';
@@ -34,6 +37,7 @@ import {
   setLifetime,
 } from './response-privacy.js';
 import type { MessageHost } from './sandbox.js';
+import { canonicalName } from '../../base/http/header-names.js';
 
 /** What a call may add in headers and tags. Each counts 32 bytes more than its text, as in HTTP/2. */
 const MAX_ADDED_BYTES = 16_384;
@@ -292,18 +296,18 @@ export class FilterCall implements MessageHost {
   #readHeader(name: string): string | undefined {
     const { request, history } = this.#subject;
     history?.watcher?.note(request.fields, name);
-    return valueOf(request.fields, name);
+    return joinValues(name, valuesOfEverySpelling(request.fields, name));
   }
 
   #identityProblem(name: string): string | undefined {
     const { rule, caller, listenerGuards, context } = this.#subject;
-    const spelled = withHyphens(name);
+    const spelled = canonicalName(name);
     const isOwned =
       isForged(spelled, false) ||
       FORWARDING.test(spelled) ||
-      spelled === withHyphens(context?.settings.clientAddressHeader ?? '') ||
+      spelled === canonicalName(context?.settings.clientAddressHeader ?? '') ||
       [rule?.guards, listenerGuards].some((guards) => guards?.isIdentityHeader(name)) ||
-      caller?.identity.some((text, index) => index % 2 === 0 && withHyphens(text) === spelled) === true;
+      caller?.identity.some((text, index) => index % 2 === 0 && canonicalName(text) === spelled) === true;
     return isOwned ? `only the gateway can set ${name}, because backends trust it` : undefined;
   }
 
@@ -311,7 +315,7 @@ export class FilterCall implements MessageHost {
     const fields = this.response?.fields;
     // Only a filter that has tampered with the API gets here without a response.
     if (!fields) return undefined;
-    if (operation === OPERATION.get) return valueOf(fields, name);
+    if (operation === OPERATION.get) return joinValues(name, fields.getAll(name));
     if (operation === OPERATION.list) return listOf(fields);
     const problem = this.#fieldProblem(name, value);
     if (problem !== undefined) return problem;
@@ -331,7 +335,7 @@ export class FilterCall implements MessageHost {
     const excess = this.#charge(name.length + value.length);
     if (excess !== undefined) return excess;
     if (!HEADER_NAME.test(name)) return 'the header name is invalid';
-    if (FRAMING.has(withHyphens(name))) return `a filter cannot change ${name}`;
+    if (FRAMING.has(canonicalName(name))) return `a filter cannot change ${name}`;
     return HEADER_VALUE.test(value) ? undefined : `the value of ${name} contains a control character`;
   }
 
@@ -423,8 +427,7 @@ function hostOf({ scheme, authority }: FilterSubject['client']): string {
   return authority.toLowerCase().replace(scheme === 'https' ? /:443$/ : /:80$/, '');
 }
 
-function valueOf(fields: Fields, name: string): string | undefined {
-  const values = fields.getAll(name);
+function joinValues(name: string, values: readonly string[]): string | undefined {
   return values.length < 2 ? values[0] : values.join(name === 'cookie' ? '; ' : ', ');
 }
 

@@ -38,6 +38,7 @@ import type { NginxCalls } from '../../../shared/ir/snippet-controls.js';
 import { fieldsForService } from '../../pipeline/exchange/authentication/credentials.js';
 import { PROXY_AUTHORIZATION } from '../../base/http/known-fields.js';
 import { copyHeaders } from '../../pipeline/exchange/steps/request-edits.js';
+import { correctDescription } from '../../pipeline/exchange/authentication/request-description.js';
 
 export class SnippetAuthenticator implements Authenticator {
   readonly identityFields: IdentityFields;
@@ -217,6 +218,7 @@ function toSubrequest(path: string, { settings, state }: Selection, isPage: bool
   given.forEach((name, value) => {
     if (isForwardable(name) && !isAboutContent(name)) fields.add(name, value);
   });
+  correctDescription(fields, state.exchange);
   const scheme = settings.proxyPass?.origin.startsWith('https:') === true ? 'https' : 'http';
   const head = new PlainRequestHead({ method: 'GET', scheme, authority: request.authority, path, fields });
   editHeaders(fields, settings.inputHeaders ?? [], state);

@@ -4,6 +4,13 @@ import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import type { RequestHead } from '../../pipeline/exchange/message/heads.js';
 import type { SnippetState } from './snippet-state.js';
 import { toHeaderText } from './uri-text.js';
+import {
+  guardTrailers,
+  removeEverySpelling,
+  valuesOfEverySpelling,
+} from '../../pipeline/exchange/message/field-spellings.js';
+import { isNotChecksum } from '../../pipeline/exchange/message/request-trailers.js';
+import { isAlias, isSameName } from '../../base/http/header-names.js';
 
 /** Framing and connection headers belong to the codecs (RFC 9110 section 7.6.1). */
 const FRAMING: ReadonlySet<string> = new Set([
@@ -29,7 +36,7 @@ export function mediaTypeOf(fields: Fields): string {
   return trimOws(fields.get('content-type')?.split(';', 1)[0] ?? '').toLowerCase();
 }
 
-/** Applies `more_set_headers` and its relatives, one after the other. */
+/** Applies `more_set_headers` and its relatives, one after the other. A request has the `status` 0. */
 export function editHeaders(
   fields: Fields,
   edits: readonly HeaderEdit[],
@@ -39,10 +46,22 @@ export function editHeaders(
   for (const { name, value, statuses, types, onlyIfPresent } of edits) {
     state.charge();
     if (statuses?.includes(status) === false || types?.includes(mediaTypeOf(fields)) === false) continue;
-    if (name.endsWith('*')) removeWithPrefix(fields, name.slice(0, -1));
-    else if (name !== 'host' && (onlyIfPresent !== true || fields.has(name)))
-      replace(fields, name, [state.expand(value)]);
+    if (name.endsWith('*')) removeWithPrefix(fields, name.slice(0, -1), status === 0);
+    else if (name !== 'host' && isEditable(name)) {
+      // The value may refer to the header that it replaces.
+      const expanded = state.expand(value);
+      const isPresent = removeHeader(fields, name, status === 0);
+      if (isPresent || onlyIfPresent !== true) addValues(fields, name, [expanded]);
+    }
   }
+}
+
+/** Returns whether the header was present. */
+function removeHeader(fields: Fields, name: string, isRequest: boolean): boolean {
+  const isPresent = isRequest ? valuesOfEverySpelling(fields, name).length > 0 : fields.has(name);
+  if (isRequest) removeEverySpelling(fields, name);
+  else fields.remove(name);
+  return isPresent;
 }
 
 /** Applies `proxy_set_header`. Directives for the same header add up, and an empty value sends nothing. */
@@ -53,10 +72,11 @@ export function setProxyHeaders(
 ): void {
   const headers = new Map<string, readonly string[]>();
   for (const { name, value } of edits) headers.set(name, [...(headers.get(name) ?? []), state.expand(value)]);
-  for (const [name, values] of headers) {
-    if (name === 'host') setAuthority(request, values.at(-1) ?? '');
-    else replace(request.fields, name, values);
-  }
+  const host = headers.get('host');
+  if (host) setAuthority(request, host.at(-1) ?? '');
+  const others = [...headers].filter(([name]) => name !== 'host' && isEditable(name));
+  for (const [name] of others) removeEverySpelling(request.fields, name);
+  for (const [name, values] of others) addValues(request.fields, name, values);
 }
 
 /** Keeps the `Host` that `proxy_set_header` has just set out of cache keys, if the URL and the rule determine it. */
@@ -75,16 +95,17 @@ export function setAuthority(request: RequestHead, authority: string): void {
   if (/^[\w.:[\]-]+$/.test(authority)) request.authority = authority;
 }
 
-function replace(fields: Fields, name: string, values: readonly string[]): void {
-  if (!isEditable(name)) return;
-  fields.remove(name);
+function addValues(fields: Fields, name: string, values: readonly string[]): void {
   for (const value of new Set(values.map(toHeaderText))) if (value !== '') fields.add(name, value);
 }
 
-function removeWithPrefix(fields: Fields, prefix: string): void {
+function removeWithPrefix(fields: Fields, prefix: string, isRequest: boolean): void {
   const names = new Set<string>();
   fields.forEach((name) => {
-    if (name.startsWith(prefix) && isEditable(name)) names.add(name);
+    const start = name.slice(0, prefix.length);
+    const matches = start === prefix || (isRequest && isSameName(start, prefix) && isAlias(name));
+    if (matches && isEditable(name)) names.add(name);
   });
   for (const name of names) fields.remove(name);
+  if (isRequest) guardTrailers(fields, isNotChecksum);
 }

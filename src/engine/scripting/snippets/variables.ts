@@ -14,6 +14,8 @@ import { cookiePairsOf } from '../../pipeline/exchange/message/cookies.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import { hostnameOf } from '../../pipeline/exchange/message/heads.js';
 import { newRequestId } from '../../pipeline/exchange/message/request-id.js';
+import { guardTrailers, valuesOfEverySpelling } from '../../pipeline/exchange/message/field-spellings.js';
+import { canonicalName } from '../../base/http/header-names.js';
 
 /** What the variables are read from. */
 export interface VariableSources {
@@ -130,9 +132,14 @@ const FAMILIES: Readonly<
     if (name === 'host') return authority;
     // nginx compares the name with hyphens replaced, so one that has a hyphen matches no header.
     if (name.includes('-')) return undefined;
-    if (isAdmitted && isIdentity(exchange, name.replaceAll('_', '-')))
-      return headerIn(exchange.request.fields, name);
-    return name === 'upgrade' ? exchange.request.upgrade : headerIn(requestFields, name);
+    if (name === 'upgrade') return exchange.request.upgrade;
+    const header = canonicalName(name);
+    const { fields } = exchange.request;
+    guardTrailers(fields, header);
+    const source = isAdmitted && isIdentity(exchange, header) ? fields : requestFields;
+    const values = valuesOfEverySpelling(source, header);
+    // A step may have set the header with underscores.
+    return (values.length > 0 ? values : source.getAll(name)).join(header === 'cookie' ? '; ' : ', ');
   },
   sent_http_: (name, { response }) => response && headerIn(response.sent, name),
   upstream_cookie_: (name, { response }) =>
@@ -163,7 +170,7 @@ function readLocation(name: string, field: GeoField, { exchange, response }: Var
 function headerIn(fields: Fields, variable: string): string | undefined {
   const name = variable.replaceAll('_', '-');
   if (name === 'set-cookie') return fields.get(name);
-  return fields.getAll(fields.has(name) ? name : variable).join(name === 'cookie' ? '; ' : ', ');
+  return fields.getAll(fields.has(name) ? name : variable).join(', ');
 }
 
 /** Variable names are not case-sensitive, so cookie names are not either. */

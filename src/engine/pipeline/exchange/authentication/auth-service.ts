@@ -105,7 +105,7 @@ export function stripperOf(
   const isSession = anyNameTest(credentials.cookies);
   const headers = credentials.headers.map((name) => name.toLowerCase()).filter((name) => !replaced.has(name));
   return ({ fields }) => {
-    for (const name of headers) fields.remove(name);
+    for (const name of headers) removeEverySpelling(fields, name);
     removeCookies(fields, isSession);
   };
 }

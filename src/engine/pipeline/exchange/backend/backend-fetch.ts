@@ -33,6 +33,7 @@ import { AbandonedAttempt, keepsSlot } from './abandoned-attempt.js';
 import { checkTransition, type FetchState } from './fetch-state.js';
 import { followBackendEdit } from './follow-backend-edit.js';
 import type { RuleEntry } from '../exchange.js';
+import { forwardedTrailers } from '../message/request-trailers.js';
 
 /**
  * A shorter `grpc-timeout` is treated like a client that leaves. Otherwise any client could get endpoints ejected by
@@ -193,7 +194,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     );
     this.stream = stream;
     this.#onBodyGiven(stream);
-    if (body.trailers) stream.sendTrailers(body.trailers);
+    if (body.trailers) stream.sendTrailers(forwardedTrailers(exchange, body.trailers));
     if (!body.done) exchange.resumeBody();
   }
 

@@ -7,6 +7,7 @@ import { alignForwardedFields, forwardedClient, type ProxyTrust } from './forwar
 import { TrustedProxies } from './trusted-proxies.js';
 import { isForged, isProxyClaim } from '../../../base/http/known-fields.js';
 import type { Fields } from '../message/fields.js';
+import { otherSpellings } from '../message/field-spellings.js';
 
 /** The only place that determines the client. Call it before any step changes the request. */
 export function resolveClient(context: DownstreamContext, request: RequestHead): Client {
@@ -37,22 +38,15 @@ export function alignWithClient(request: RequestHead, client: Client, context: D
     // trusted proxy too, headers such as `X-Forwarded-Client-Cert` may be forged.
     if (context.settings.proxyProtocol && !trustOf(context.settings).proxies.has(context.remoteAddress))
       removeMatching(request.fields, isProxyClaim);
-  } else if (clientAddressHeader !== undefined) request.fields.remove(clientAddressHeader);
+  }
+  if (clientAddressHeader === undefined) return;
+  for (const alias of otherSpellings(request.fields, clientAddressHeader)) request.fields.remove(alias);
+  if (!context.trusted) request.fields.remove(clientAddressHeader);
 }
 
 /** Whether the client is resolved from this header. */
 export function isForwardingHeader(name: string): boolean {
   return isForged(name, false) && !isProxyClaim(name);
-}
-
-/**
- * Removes forwarding headers from request trailers. No proxy puts them there, and some backends merge
- * trailers into the headers.
- */
-export function withoutForgedTrailers(trailers: Fields): Fields {
-  const kept = trailers.toList();
-  removeMatching(kept, (name) => isForged(name, false));
-  return kept;
 }
 
 function removeMatching(fields: Fields, matches: (name: string) => boolean): void {

@@ -1,16 +1,53 @@
+/** Reads and removes a request header in every spelling that a backend may accept. Names are passed in lower case. */
+import type { NameTest } from '../../../../shared/util/text/name-test.js';
+import { canonicalName, isAlias, isSameName } from '../../../base/http/header-names.js';
+import { isForged } from '../../../base/http/known-fields.js';
 import type { Fields } from './fields.js';
 
-/**
- * Backends that read headers as CGI variables (RFC 3875 section 4.1.18) cannot distinguish `x_user` from
- * `x-user`.
- */
-export function withHyphens(name: string): string {
-  return name.replaceAll('_', '-');
+const NONE: readonly string[] = [];
+
+/** The spellings of a header, other than `name`, that the request may have or have had. */
+export function otherSpellings(fields: Fields, name: string): readonly string[] {
+  const unusual = fields.unusualNames();
+  const hyphenated = hyphenatedSpelling(fields, name);
+  if (unusual.length === 0) return hyphenated;
+  const aliases = unusual.filter((other) => other !== name && isSameName(other, name) && isAlias(other));
+  return [...new Set([...hyphenated, ...aliases])];
 }
 
-/** Removes a request header that the gateway owns, including its spellings with underscores. */
+/**
+ * Returns `x-user` for `x_user`, unless the gateway has written that header. A rule against the client's `X_User` or
+ * `X_Forwarded_For` must not affect the verified header.
+ */
+function hyphenatedSpelling(fields: Fields, name: string): readonly string[] {
+  if (!isAlias(name)) return NONE;
+  const canonical = canonicalName(name);
+  const isOwned = isForged(canonical, false) || canonical === 'content-length' || canonical === 'cdn-loop';
+  return isOwned || fields.replacedNames?.includes(canonical) === true ? NONE : [canonical];
+}
+
+/** Returns the values of every spelling, those of `name` first. */
+export function valuesOfEverySpelling(fields: Fields, name: string): readonly string[] {
+  const values = fields.getAll(name);
+  for (const other of otherSpellings(fields, name)) values.push(...fields.getAll(other));
+  return values;
+}
+
+/** Removes a request header in every spelling, and keeps it out of the request's trailers. */
 export function removeEverySpelling(fields: Fields, name: string): void {
   fields.remove(name);
-  for (const other of fields.underscoredNames())
-    if (withHyphens(other) === withHyphens(name)) fields.remove(other);
+  for (const other of otherSpellings(fields, name)) fields.remove(other);
+  (fields.replacedNames ??= []).push(name);
+}
+
+/** Sets request headers. All are removed before any is added, so a list can set two spellings of one name. */
+export function setEverySpelling(fields: Fields, headers: readonly (readonly [string, string])[]): void {
+  for (const [name] of headers) removeEverySpelling(fields, name);
+  for (const [name, value] of headers) fields.set(name, value);
+}
+
+/** Keeps the names that a step decides by out of the request's trailers, which arrive after the decision. */
+export function guardTrailers(fields: Fields, names: string | NameTest): void {
+  const guarded = (fields.guardedNames ??= []);
+  if (!guarded.includes(names)) guarded.push(names);
 }

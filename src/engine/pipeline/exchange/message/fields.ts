@@ -1,3 +1,5 @@
+import type { NameTest } from '../../../../shared/util/text/name-test.js';
+import { isUnusual } from '../../../base/http/known-fields.js';
 import { latin1Write } from '../../../base/text/latin1.js';
 import { checkRoom } from '../../../transport/copy-bytes.js';
 
@@ -14,6 +16,10 @@ import { checkRoom } from '../../../transport/copy-bytes.js';
  * become strings).
  */
 export interface Fields {
+  /** The request headers that steps have set or removed, even if the client did not send them. */
+  replacedNames: string[] | undefined;
+  /** The other request headers that steps have decided by. See `guardTrailers`. */
+  guardedNames: (string | NameTest)[] | undefined;
   /** The first value, or undefined. */
   get(name: string): string | undefined;
   /** Every value, in order. */
@@ -46,8 +52,11 @@ export interface Fields {
   /** Removes the received fields whose name has an underscore. */
   removeUnderscored(): void;
   forEach(visit: (name: string, value: string) => void): void;
-  /** Names that contain `_`. It may include names that have been removed. */
-  underscoredNames(): readonly string[];
+  /**
+   * The aliases and `SELECTOR_NAMES` among a request's headers, including removed ones. Codecs record them, so that no
+   * step has to search an ordinary request.
+   */
+  unusualNames(): readonly string[];
   /** An independent copy, with the same removed values. */
   toList(): FieldList;
   /**
@@ -188,6 +197,10 @@ export class FieldList implements Fields {
   #removals: Removals | undefined;
   /** Names whose values no HTTP/2 hop may index (RFC 7541 section 6.2.3). */
   neverIndexed: readonly string[] | undefined;
+  replacedNames: Fields['replacedNames'] = undefined;
+  guardedNames: Fields['guardedNames'] = undefined;
+  /** The unusual names that a codec has recorded. Other lists are searched for them. */
+  receivedUnusualNames: readonly string[] | undefined = undefined;
 
   /** `flat` is name, value, name, value, …; it is not copied. */
   constructor(flat: string[] = [], base?: FieldBlock, removals?: Removals) {
@@ -306,10 +319,11 @@ export class FieldList implements Fields {
     if (this.#tail) for (const { flat } of this.#tail) visitAll(flat, visit);
   }
 
-  underscoredNames(): readonly string[] {
+  unusualNames(): readonly string[] {
+    if (this.receivedUnusualNames) return this.receivedUnusualNames;
     const names: string[] = [];
     this.forEach((name) => {
-      if (name.includes('_')) names.push(name);
+      if (isUnusual(name)) names.push(name);
     });
     return names;
   }
@@ -318,7 +332,15 @@ export class FieldList implements Fields {
     const copy = new FieldList([...this.#flat], this.#base, this.#removals);
     if (this.#tail) copy.#tail = [...this.#tail];
     copy.neverIndexed = this.neverIndexed;
-    return copy;
+    return copy.withRecordsOf(this, this.receivedUnusualNames);
+  }
+
+  /** Completes a copy of `source` with what its codec and the steps have recorded about names. */
+  withRecordsOf(source: Fields, unusualNames: readonly string[] | undefined): this {
+    this.receivedUnusualNames = unusualNames;
+    this.replacedNames = source.replacedNames?.slice();
+    this.guardedNames = source.guardedNames?.slice();
+    return this;
   }
 
   /** Returns a new array of alternating names and values. */

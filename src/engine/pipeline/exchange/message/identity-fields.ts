@@ -1,14 +1,10 @@
-import { removeEverySpelling, withHyphens } from './field-spellings.js';
+import { removeEverySpelling } from './field-spellings.js';
 import type { Fields } from './fields.js';
+import { canonicalName } from '../../../base/http/header-names.js';
 
 export const CREDENTIAL_HEADERS: readonly string[] = ['authorization', 'cookie'];
 
-const normalize = (name: string): string => withHyphens(name.toLowerCase());
-
-/**
- * Request headers that only the gateway may set. Backends that read headers as CGI variables cannot
- * distinguish `x_user` from `x-user`, so all spellings count as one name.
- */
+/** Request headers that only the gateway may set. All spellings count as one name. */
 export class IdentityFields {
   /** In lower case, with hyphens. */
   readonly names: readonly string[];
@@ -24,9 +20,9 @@ export class IdentityFields {
     credentials: readonly string[] = [],
     returned: readonly string[] = [],
   ) {
-    this.names = [...new Set(names.map(normalize))];
-    this.#credentials = credentials.map(normalize);
-    this.#returned = returned.map(normalize);
+    this.names = [...new Set(names.map(canonicalName))];
+    this.#credentials = credentials.map(canonicalName);
+    this.#returned = returned.map(canonicalName);
   }
 
   static joined(all: readonly IdentityFields[]): IdentityFields {
@@ -52,12 +48,12 @@ export class IdentityFields {
    * has run.
    */
   isCredential(name: string): boolean {
-    return CREDENTIAL_HEADERS.includes(name) || this.#credentials.includes(withHyphens(name));
+    return CREDENTIAL_HEADERS.includes(name) || this.#credentials.includes(canonicalName(name));
   }
 
   /** Whether this is an identity header. `name` must be in lower case. */
   has(name: string): boolean {
-    return this.names.includes(withHyphens(name));
+    return this.names.includes(canonicalName(name));
   }
 
   removeFrom(fields: Fields): void {

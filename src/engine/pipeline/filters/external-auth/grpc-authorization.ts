@@ -2,7 +2,7 @@ import { type ExternalAuth, receivesHeader } from '../../../../shared/ir/http-fi
 import type { UpstreamEndpoint } from '../../../../shared/ir/upstream.js';
 import { authorityOf } from '../../exchange/attempts/endpoint-names.js';
 import type { AuthExchange } from '../../exchange/exchange.js';
-import { removeEverySpelling } from '../../exchange/message/field-spellings.js';
+import { guardTrailers, removeEverySpelling } from '../../exchange/message/field-spellings.js';
 import { FieldList, type Fields } from '../../exchange/message/fields.js';
 import { PlainRequestHead, type RequestHead, type ResponseHead } from '../../exchange/message/heads.js';
 import type { BodyChunk } from '../../exchange/body/body-chunk.js';
@@ -31,6 +31,9 @@ import {
 } from '../../exchange/authentication/authenticator.js';
 import { IdentityFields } from '../../exchange/message/identity-fields.js';
 import { fieldsForService } from '../../exchange/authentication/credentials.js';
+import { correctDescription } from '../../exchange/authentication/request-description.js';
+import { isNotChecksum } from '../../exchange/message/request-trailers.js';
+import { canonicalName } from '../../../base/http/header-names.js';
 
 const CHECK = '/envoy.service.auth.v3.Authorization/Check';
 /** The length of the flag and size prefix before each gRPC message. */
@@ -98,6 +101,7 @@ export class GrpcAuthorization implements Authenticator {
 
 /** Envoy never takes these from its peer, and a trusted load balancer passes on the values of its clients. */
 const SET_BY_ENVOY = /^x-envoy-(?:internal|external-address|auth-partial-body)$/;
+const FROM_TRUSTED_PEERS = /^x-(?:request-id$|envoy-)/;
 
 const clientHeaders = new WeakMap<object, Fields>();
 
@@ -110,14 +114,14 @@ function sanitize(exchange: AuthExchange, fields: Fields): void {
   const { client, context } = exchange;
   const received = clientHeaders.get(exchange) ?? fields;
   const isUntrusted = (name: string, value: string): boolean =>
-    !context.trusted &&
-    (name === 'x-request-id' || name.startsWith('x-envoy-')) &&
-    received.getAll(name).includes(value);
+    !context.trusted && FROM_TRUSTED_PEERS.test(canonicalName(name)) && received.getAll(name).includes(value);
   const forged: string[] = [];
   fields.forEach((name, value) => {
-    if (SET_BY_ENVOY.test(name) || isUntrusted(name, value)) forged.push(name);
+    if (SET_BY_ENVOY.test(canonicalName(name)) || isUntrusted(name, value)) forged.push(name);
   });
   for (const name of forged) fields.remove(name);
+  // The service chooses at run time which headers it sets or denies.
+  guardTrailers(fields, isNotChecksum);
   fields.set('x-envoy-external-address', client.address);
   if (!fields.has('x-request-id')) fields.set('x-request-id', checkIdOf(exchange));
 }
@@ -134,6 +138,7 @@ function envoyFields(exchange: AuthExchange, request: RequestHead): Fields {
     fields.add(name, value);
   });
   sanitize(exchange, fields);
+  correctDescription(fields, exchange);
   return fields;
 }
 

@@ -11,6 +11,8 @@ import { callAuthService } from '../../exchange/authentication/auth-service.js';
 import type { Authenticator, Verdict } from '../../exchange/authentication/authenticator.js';
 import { IdentityFields } from '../../exchange/message/identity-fields.js';
 import { fieldsForService } from '../../exchange/authentication/credentials.js';
+import { correctDescription } from '../../exchange/authentication/request-description.js';
+import { guardTrailers } from '../../exchange/message/field-spellings.js';
 
 /** Calls an HTTP service. 200 allows the request, and any other response goes to the client. */
 export class HttpAuthorization implements Authenticator {
@@ -46,7 +48,7 @@ export class HttpAuthorization implements Authenticator {
       scheme: request.scheme,
       authority: request.authority,
       path: this.#filter.path.replace(/\/$/, '') + request.path,
-      fields: this.#fieldsFor(fieldsForService(request, exchange.credentials), body),
+      fields: this.#fieldsFor(exchange, fieldsForService(request, exchange.credentials), body),
       contentLength: body?.length ?? 0,
     });
     const outcome = await callAuthService(exchange, {
@@ -62,10 +64,13 @@ export class HttpAuthorization implements Authenticator {
       : denied({ ...outcome, status: denialStatus(outcome.status) });
   }
 
-  #fieldsFor(request: Fields, body: Buffer | undefined): FieldList {
+  #fieldsFor(exchange: AuthExchange, request: Fields, body: Buffer | undefined): FieldList {
     const fields = new FieldList();
-    for (const name of this.#requestHeaders)
+    for (const name of this.#requestHeaders) {
+      guardTrailers(exchange.request.fields, name);
       for (const value of request.getAll(name)) fields.add(name, value);
+    }
+    correctDescription(fields, exchange);
     if (body) fields.add('content-length', String(body.length));
     return fields;
   }

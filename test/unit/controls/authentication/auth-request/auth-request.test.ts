@@ -77,6 +77,8 @@ describe('an authentication service queried about each request', () => {
       'cdn-loop': 'trickster-gateway',
       cookie: 'session=1',
       'x-original-url': 'http://a.test:80/a?b=1',
+      'x-original-uri': '/a?b=1',
+      'x-forwarded-host': 'a.test:80',
       'x-original-method': 'POST',
       'x-forwarded-method': 'POST',
       'x-forwarded-uri': '/a?b=1',

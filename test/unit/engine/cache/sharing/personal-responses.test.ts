@@ -204,10 +204,10 @@ describe('a response without a lifetime', () => {
       }
     });
 
-  it('does not cause htmx requests for the same URL to be collapsed', () => {
+  it('does not cause htmx requests for different targets to be collapsed', () => {
     const harness = new CacheHarness({ policy });
     harness.sendRequest({}, page('page'));
-    for (const _ of [1, 2, 3]) harness.send({ headers: { 'hx-request': 'true' } });
+    for (const id of ['a', 'b', 'c']) harness.send({ headers: { 'hx-request': 'true', 'hx-target': id } });
     expect(harness.pending).to.have.length(3);
   });
 

@@ -1,0 +1,22 @@
+/**
+ * Decides whether two header names are the same. Backends that read headers as CGI variables (RFC 3875 section 4.1.18)
+ * turn `X-User`, `X_User` and `X.User` into `HTTP_X_USER`. Case therefore does not count, and neither does which
+ * character other than a letter or digit separates the words.
+ */
+
+const OTHER_SEPARATOR = /[^A-Za-z\d-]/;
+const OTHER_SEPARATORS = new RegExp(OTHER_SEPARATOR, 'g');
+
+/** Whether a name has a separator other than the hyphen, and so is an alias of another name. */
+export function isAlias(name: string): boolean {
+  return OTHER_SEPARATOR.test(name);
+}
+
+/** Returns the name in lower case and with hyphens. Names are the same if their canonical names are equal. */
+export function canonicalName(name: string): string {
+  return name.toLowerCase().replace(OTHER_SEPARATORS, '-');
+}
+
+export function isSameName(a: string, b: string): boolean {
+  return a.length === b.length && canonicalName(a) === canonicalName(b);
+}

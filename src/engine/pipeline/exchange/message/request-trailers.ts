@@ -1,0 +1,45 @@
+/**
+ * A request trailer cannot carry what a header could not, because some servers merge trailers into the headers. Steps
+ * record the names that they replace or decide by, and the trailers with those names are dropped here.
+ */
+import { canonicalName, isSameName } from '../../../base/http/header-names.js';
+import { isForged } from '../../../base/http/known-fields.js';
+import type { ExchangeState } from '../exchange-state.js';
+import { FieldList, type Fields } from './fields.js';
+
+/** RFC 9530, its predecessors, and the trailers of S3 uploads. */
+const CHECKSUM = /^(?:(?:content-|repr-)?digest|content-md5|x-amz-(?:checksum-[a-z\d]+|trailer-signature))$/;
+
+/** Matches the trailers to drop if a step chooses names at run time, so that any name may be guarded. */
+export function isNotChecksum(name: string): boolean {
+  return !CHECKSUM.test(name);
+}
+
+/** Returns the trailers that the backend may get. Call it once all request steps have run. */
+export function forwardedTrailers(exchange: ExchangeState, trailers: Fields): Fields {
+  const kept = new FieldList();
+  trailers.forEach((name, value) => {
+    if (!isGuarded(exchange, name)) kept.add(name, value);
+  });
+  return kept;
+}
+
+function isGuarded(
+  { request, context, rule, backend, listenerGuards }: ExchangeState,
+  name: string,
+): boolean {
+  const { replacedNames = [], guardedNames = [] } = request.fields;
+  const { clientAddressHeader = '' } = context.settings;
+  const canonical = canonicalName(name);
+  return (
+    isForged(name, false) ||
+    [clientAddressHeader, ...replacedNames, ...guardedNames].some((guard) =>
+      typeof guard === 'string' ? isSameName(guard, name) : guard(name),
+    ) ||
+    [rule?.guards, listenerGuards].some(
+      (guards) => guards?.isIdentityHeader(canonical) === true || guards?.isCredentialHeader?.(canonical),
+    ) ||
+    // The response to an empty GET may be stored, and its `Vary` may name any header.
+    (backend?.policy?.handler === 'proxycache' && request.method === 'GET' && isNotChecksum(name))
+  );
+}
