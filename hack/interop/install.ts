@@ -22,7 +22,7 @@ export type Peers = Readonly<Record<'go' | 'java' | 'python' | 'node' | 'tomcat'
 
 const SOURCES = path.join(import.meta.dirname, 'peers');
 
-const PYTHON_PACKAGES = [
+export const PYTHON_PACKAGES = [
   ...['grpcio==1.86.1', 'typing_extensions==4.16.0'],
   ...[
     'requests==2.34.2',

@@ -15,6 +15,7 @@ import { PATTERN } from './call.js';
 import { FEATURE_CASES, LONG_CASES, SHORT_CASES } from './cases.js';
 import { type Clients, startClients } from './clients/clients.js';
 import { GatewayUnderTest } from './gateway-under-test.js';
+import { checkGuards } from './guards.js';
 import { installPeers } from './install.js';
 import { proxyEndpoint, type ProxyName, startProxy } from './proxies.js';
 import { generateFeatureScenario, generateScenario, reachesRelease, type Scenario } from './scenarios.js';
@@ -55,7 +56,8 @@ function selected(id: string): Scenario {
   return process.exit(2);
 }
 
-const selection = only.map(selected);
+const GUARDS = 'guards';
+const selection = only.filter((id) => id !== GUARDS).map(selected);
 
 function* scenarios(): Generator<Scenario> {
   if (selection.length > 0) return yield* selection;
@@ -199,6 +201,9 @@ async function judge(scenario: Scenario, all: Participants): Promise<void> {
 }
 
 async function main(): Promise<void> {
+  const build = checkout ? path.resolve(checkout, 'dist') : undefined;
+  if (only.includes(GUARDS) || (!isLong && only.length === 0)) await checkGuards(run, build);
+  if (only.length > 0 && selection.length === 0) return;
   const peers = installPeers(isLong);
   // Long cases run side by side, so each has a backend of its own.
   const keyOf = ({ id, backend }: Pick<Scenario, 'id' | 'backend'>): string => (isLong ? id : backend);
@@ -210,7 +215,6 @@ async function main(): Promise<void> {
   ] as const);
   for (const one of isLong ? LONG_CASES : [...names].map((backend) => ({ id: '', backend })))
     backends.set(keyOf(one), await Backend.create(run, peers, one.backend));
-  const build = checkout ? path.resolve(checkout, 'dist') : undefined;
   const neighborsBackend = await Backend.create(run, peers, FASTCGI_BACKEND);
   const setup = { backends: [...backends.values(), neighborsBackend], testsTimeouts: isLong };
   const gateway = await GatewayUnderTest.start(run, { ...setup, build });

@@ -9,7 +9,7 @@ import { Http3Agent } from '../engine/http3-agent.js';
 import { FixtureService } from '../ingress/fixture-service.js';
 import * as k8s from '../manifests.js';
 import { sendRequest, type TestResponse } from '../send-request.js';
-import { type GatewayPorts, startGateway, type TestGateway } from '../start-gateway.js';
+import { type GatewayPorts, type GatewaySetup, startGateway, type TestGateway } from '../start-gateway.js';
 import { ingressConfig } from '../ingress/ingress-config.js';
 import { moveToThisThread } from '../engine/move-to-this-thread.js';
 
@@ -54,6 +54,8 @@ export class AccessFixture {
   readonly authority = new TestAuthority();
   /** The `filters` of both listeners. */
   listenerFilters: object | undefined = undefined;
+  /** Runs a built program instead of a gateway in this process. */
+  child: GatewaySetup['child'] = undefined;
   readonly #objects: object[] = [];
   readonly #listenerSets = new Map<string, object | undefined>();
   readonly #services: FixtureService[] = [];
@@ -127,6 +129,10 @@ export class AccessFixture {
     return this.#gateway?.ports.http ?? 0;
   }
 
+  get httpsPort(): number {
+    return this.#gateway?.ports.https ?? 0;
+  }
+
   /** `configuration` has further keys for {@link ingressConfig}. */
   async start(workers = 1, configuration: object = {}): Promise<void> {
     const services = await Promise.all(this.#services.map((service) => service.start()));
@@ -141,6 +147,7 @@ export class AccessFixture {
         this.#addGateway(ports);
         return (this.#served = [...clusterWide, ...this.#objects, ...services]);
       },
+      ...(this.child && { child: this.child }),
       config: ingressConfig({ listeners, engine: { workers }, ...configuration }),
     });
     if (this.#protocol === 'HTTP/3') this.#http3 = new Http3Agent(this.#gateway.ports.https);

@@ -10,7 +10,11 @@ export type Headers = Readonly<Record<string, string>>;
 export const CONTROL_PREFACE = Buffer.concat([varints(0), frame(SETTINGS, Buffer.alloc(0))]);
 
 export function headersFrame(headers: Headers): Buffer {
-  return frame(HEADERS, encodeSection(0, new FieldList(Object.entries(headers).flat())));
+  return linesFrame(Object.entries(headers));
+}
+
+export function linesFrame(lines: readonly (readonly [name: string, value: string])[]): Buffer {
+  return frame(HEADERS, encodeSection(0, new FieldList(lines.flat())));
 }
 
 export function requestFrame(path: string, headers: Headers = {}): Buffer {
