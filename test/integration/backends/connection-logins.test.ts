@@ -3,6 +3,9 @@ import { connect, type IncomingHttpHeaders } from 'node:http2';
 
 import { expect } from 'chai';
 
+import { AccessFixture } from '../../support/access/access-fixture.js';
+import { describeWithHttp3 } from '../../support/client-protocols.js';
+import { Http3Agent } from '../../support/engine/http3-agent.js';
 import type { Response } from '../../support/ingress/fixture-service.js';
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 import { sendRequest } from '../../support/send-request.js';
@@ -192,6 +195,27 @@ spec: {targetRefs: [{group: '', kind: Service, name: database}], provider: prome
       await expectStrangersRefused('plain.test', '/');
     } finally {
       session.destroy();
+    }
+  });
+});
+
+describeWithHttp3('a login that is bound to a connection, over HTTP/3', () => {
+  const fixture = new AccessFixture('HTTP/3');
+  fixture.service('app', windowsServer);
+  fixture.route('windows');
+  before(() => fixture.start());
+  after(() => fixture.stop());
+
+  it('never serves another QUIC connection', async () => {
+    const [ann, stranger] = [new Http3Agent(fixture.httpsPort), new Http3Agent(fixture.httpsPort)];
+    const statusOf = async (client: Http3Agent, headers = {}): Promise<number> =>
+      (await client.send({ host: 'windows.test', headers })).status;
+    try {
+      await statusOf(ann, { authorization: 'NTLM hello' });
+      expect(await statusOf(ann, { authorization: 'NTLM ann' })).to.equal(200);
+      expect([await statusOf(stranger), await statusOf(ann)]).to.deep.equal([401, 200]);
+    } finally {
+      await Promise.all([ann.close(), stranger.close()]);
     }
   });
 });
