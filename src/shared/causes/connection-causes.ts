@@ -30,7 +30,7 @@ export const CONNECTION_CAUSES = {
   },
   'tls-no-listener': {
     text: 'no listener with a usable certificate or route matches the server name',
-    fix: 'Compare the name with the hostnames of the listeners, and check their conditions with `status`.',
+    fix: 'Compare the name with the hostnames of the listeners and TLSRoutes, and check their conditions with `status`.',
   },
   'tls-handshake-failed': {
     text: 'the TLS handshake with the client failed',

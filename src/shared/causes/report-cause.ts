@@ -1,3 +1,4 @@
+import { withoutMapping } from '../formats/network/canonical-address.js';
 import { CAUSES, type CauseId } from './causes.js';
 
 /** The other end of a connection, as far as it is known. A `DownstreamContext` is one. */
@@ -21,7 +22,9 @@ let skipsRoutine = false;
  */
 export function reportCause(cause: CauseId, peer?: CausePeer, detail = ''): void {
   if (skipsRoutine && CAUSES[cause].isRoutine) return;
-  for (const listener of listeners) listener(cause, peer, detail);
+  const remoteAddress = peer?.remoteAddress && withoutMapping(peer.remoteAddress);
+  const reported = remoteAddress === peer?.remoteAddress ? peer : { listener: peer?.listener, remoteAddress };
+  for (const listener of listeners) listener(cause, reported, detail);
 }
 
 /** Returns the function that ends the subscription. */

@@ -9,6 +9,7 @@
  * ports, so the datagrams of a client reach the same worker while the set of workers is unchanged.
  */
 import { type CausePeer, reportCause } from '../../../shared/causes/report-cause.js';
+import { withoutMapping } from '../../../shared/formats/network/canonical-address.js';
 import { isUnavailable } from '../../pipeline/exchange/backend/upstream.js';
 import type { Listener, ListenerSettings } from '../../../shared/ir/listener.js';
 import type {
@@ -102,11 +103,13 @@ export class DatagramListener implements DatagramHandler {
     { listener: { settings }, stream: destination }: DatagramRuntime,
   ): DatagramSession | undefined {
     const { transport, wheel, counts, upstreams } = this.#services;
-    const peer = { listener: this.#listener, remoteAddress: client.address };
+    // Replies need the address as the socket has reported it.
+    const address = withoutMapping(client.address);
+    const peer = { listener: this.#listener, remoteAddress: address };
     if (isDenied(destination, peer)) return undefined;
-    const upstream = destination?.next(client.address);
+    const upstream = destination?.next(address);
     const endpoint =
-      upstream === undefined ? undefined : upstreams.get(upstream)?.choose(undefined, undefined, client);
+      upstream === undefined ? undefined : upstreams.get(upstream)?.choose(undefined, undefined, { address });
     if (!destination || upstream === undefined || !endpoint || isUnavailable(endpoint)) {
       reportCause('udp-no-endpoint', peer);
       return undefined;

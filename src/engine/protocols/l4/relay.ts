@@ -32,6 +32,8 @@ export interface Arrival {
   readonly ends: ProxyEnds;
   /** The bytes already read. The buffer is not modified afterwards. */
   readonly received: Buffer;
+  /** The SNI name of a TLS client. */
+  readonly serverName?: string;
 }
 
 export interface RelayInit {
@@ -40,7 +42,7 @@ export interface RelayInit {
   readonly idleMs: number;
   /** If undefined, the client is rejected. */
   readonly upstream: BalancedUpstream<StreamEndpoint> | undefined;
-  /** Set if the client is denied, or the namespace of the backend is throttled. */
+  /** Set if the client is denied, no route has its server name, or the namespace of the backend is throttled. */
   readonly refusal?: StreamRefusal | undefined;
   readonly onOver: (relay: Relay) => void;
 }

@@ -11,12 +11,14 @@ import type { AddressCheck } from './address-check.js';
 export class StreamDestination {
   /** Decides a new connection or session before `next` is called. Undefined if every client is allowed. */
   readonly checkAddress: AddressCheck | undefined;
+  readonly hasRoute: boolean;
   readonly #backends: WeightedBackends<WeightedBackend>;
   /** Set if a client keeps the same backend. */
   readonly #table: MaglevTable<NamedBackend> | undefined;
 
-  constructor({ backends, isByClient = false }: StreamApplication, checkAddress?: AddressCheck) {
+  constructor({ route, backends, isByClient = false }: StreamApplication, checkAddress?: AddressCheck) {
     this.checkAddress = checkAddress;
+    this.hasRoute = route !== undefined || backends.length > 0;
     this.#backends = new WeightedBackends(backends);
     if (isByClient && backends.length > 1) this.#table = new MaglevTable(named(backends));
   }

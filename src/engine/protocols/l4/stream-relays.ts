@@ -49,7 +49,7 @@ export class StreamRelays {
     const denial = destination?.checkAddress?.(client);
     const key = denial ? undefined : destination?.next(client);
     const namespace = key === undefined ? undefined : parseObjectKey(key).namespace;
-    const refusal = denial ?? this.#shortageOf(namespace ?? '');
+    const refusal = denial ?? unmatchedName(destination, arrival) ?? this.#shortageOf(namespace ?? '');
     const upstream = key === undefined ? undefined : this.#services.upstreams.get(key);
     const onOver = (over: Relay): void => {
       this.#relays.delete(over);
@@ -74,4 +74,13 @@ export class StreamRelays {
   close(): void {
     for (const relay of [...this.#relays.keys()]) relay.close('shutdown-timeout');
   }
+}
+
+function unmatchedName(
+  destination: StreamDestination | undefined,
+  { serverName }: Arrival,
+): StreamRefusal | undefined {
+  return serverName === undefined || destination?.hasRoute
+    ? undefined
+    : { cause: 'tls-no-listener', detail: serverName };
 }

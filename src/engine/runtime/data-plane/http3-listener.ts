@@ -76,7 +76,7 @@ export class Http3Listener implements QuicService<Http3Server> {
       sniServer: server.hostname,
       remoteAddress: peer.address,
       remotePort: peer.port,
-      localAddress: listener.address,
+      localAddress: peer.localAddress ?? listener.address,
       publicPort: listener.publicPort ?? listener.port,
       trusted: trusted.has(peer.address),
       forwarded: 'x',

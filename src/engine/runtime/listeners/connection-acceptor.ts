@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 
 import type { CauseId } from '../../../shared/causes/causes.js';
 import { reportCause } from '../../../shared/causes/report-cause.js';
-import { canonicalAddress } from '../../../shared/formats/network/canonical-address.js';
+import { canonicalAddress, withoutMapping } from '../../../shared/formats/network/canonical-address.js';
 import type { Listener, Server } from '../../../shared/ir/listener.js';
 import type { TrustedProxies } from '../../pipeline/exchange/client-address/trusted-proxies.js';
 import { ConnectionContext } from '../../pipeline/exchange/downstream/connection-context.js';
@@ -205,8 +205,8 @@ function peerFrom(
 
 function endsOf({ listener }: ListenerRuntime, peer: Peer): Arrival['ends'] {
   return {
-    source: { address: peer.remoteAddress, port: peer.remotePort },
-    destination: { address: peer.localAddress, port: listener.publicPort ?? peer.localPort },
+    source: { address: withoutMapping(peer.remoteAddress), port: peer.remotePort },
+    destination: { address: withoutMapping(peer.localAddress), port: listener.publicPort ?? peer.localPort },
   };
 }
 
@@ -384,7 +384,8 @@ class TlsGreeting extends Timer implements ConnectionHandler, Evictable {
   #relay(destination: StreamDestination, received: Buffer): void {
     const ends = endsOf(this.#runtime, this.#peer);
     const current = this.#currentStream() ?? destination;
-    this.#services.streams.relay(this.#connection, this.#runtime.listener, current, { ends, received });
+    const arrival = { ends, received, serverName: this.#serverName };
+    this.#services.streams.relay(this.#connection, this.#runtime.listener, current, arrival);
   }
 
   /** An edit during the handshake may have replaced the backends and controls. They apply if the handshake is still valid. */

@@ -13,5 +13,10 @@ export function canonicalAddress(text: string): string | undefined {
   if (version !== 6) return version === 4 ? text : undefined;
   const [withoutZone = ''] = text.split('%', 1);
   const { address } = new SocketAddress({ address: withoutZone, family: 'ipv6' });
+  return withoutMapping(address);
+}
+
+/** A dual-stack socket reports `::ffff:10.0.0.1`, whereas backends, logs and hashes need `10.0.0.1`. */
+export function withoutMapping(address: string): string {
   return address.startsWith(MAPPED) && address.includes('.') ? address.slice(MAPPED.length) : address;
 }

@@ -1,4 +1,5 @@
 import { isIPv6 } from 'node:net';
+import { withoutMapping } from '../../../../shared/formats/network/canonical-address.js';
 import { isOffloadedFor } from '../client-address/tls-offload.js';
 import type { ListenerSettings } from '../../../../shared/ir/listener.js';
 import type { DownstreamContext } from './downstream.js';
@@ -109,11 +110,6 @@ export class ConnectionContext implements DownstreamContext {
     }
     return flat;
   }
-}
-
-/** Dual-stack sockets report ::ffff:10.0.0.1, whereas backends and access lists expect 10.0.0.1. */
-function withoutMapping(address: string): string {
-  return address.startsWith('::') ? address.replace(/^::ffff:(?=\d+\.)/i, '') : address;
 }
 
 /**
