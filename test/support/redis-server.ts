@@ -56,8 +56,8 @@ export class RedisServer {
   }
 
   /** On the same port as before. */
-  async run(): Promise<void> {
-    const all = argumentsOf(this.#args, this.port);
+  async run(...more: readonly string[]): Promise<void> {
+    const all = argumentsOf([...this.#args, ...more], this.port);
     this.#process = spawn(BINARY ?? 'redis-server', all, { stdio: 'ignore' });
     await until(() => responses(this.port));
   }

@@ -1,7 +1,7 @@
 import type { PublishedCounts, UnpublishedCount } from './published-counts.js';
 import { publishCounts, publishTimes } from './redis-counts.js';
 import type { Logger } from '../../shared/telemetry/logger.js';
-import { isOffline } from '../../engine/cache/tiers/redis/redis-fault.js';
+import { describeFault, isOffline, redisFault } from '../../engine/cache/tiers/redis/redis-fault.js';
 import { messageOf } from '../../shared/util/errors.js';
 import { ProblemLog } from '../../engine/cache/tiers/problem-log.js';
 import type { RedisClient } from '../../engine/cache/tiers/redis/create-client.js';
@@ -35,6 +35,8 @@ export class ReplicaCounts {
   #timer: NodeJS.Timeout | undefined;
   /** The hash seeds from which all replicas derive their keys. */
   #seeds: readonly [number, number] | undefined;
+  /** When the seeds were first shared, in ms since 1970. */
+  #seedsSinceMs = Infinity;
   #agreedAt = -Infinity;
   #connectedAt = 0;
   #lastError = 'no response';
@@ -73,7 +75,9 @@ export class ReplicaCounts {
     try {
       const client = await this.#connect();
       if (!client) return;
-      if (performance.now() - this.#agreedAt > AGREE_MS) await this.#agree(client);
+      // New seeds are verified more often, because a replica with older ones may be about to reconnect.
+      const intervalMs = Math.min(AGREE_MS, Math.abs(Date.now() - this.#seedsSinceMs) / 4);
+      if (performance.now() - this.#agreedAt > intervalMs) await this.#agree(client);
       const exchanges = this.#limits.flatMap((counts) => this.#exchangeAll(client, counts));
       // Even after a failure, the next turn must not overlap this one.
       await Promise.allSettled(exchanges);
@@ -83,7 +87,7 @@ export class ReplicaCounts {
     } catch (error) {
       // Repeating the agreement shows whether Redis responds again, even if there are no counts to exchange.
       this.#agreedAt = -Infinity;
-      if (!this.#closed) this.#report(messageOf(error));
+      if (!this.#closed) this.#report(describeFault(redisFault(error, true)));
     }
   }
 
@@ -114,14 +118,23 @@ export class ReplicaCounts {
     return undefined;
   }
 
-  /** The first replica chooses the seeds from which keys are derived. */
+  /**
+   * The first replica chooses the seeds from which keys are derived. If Redis loses them, the oldest seeds win, because a
+   * replica loses its counts with its seeds.
+   */
   async #agree(client: RedisClient): Promise<void> {
     const key = `${this.#options.keyPrefix}:limits:seeds`;
-    const own = this.#seeds ?? this.#limits[0]?.table.seeds ?? [0, 0];
-    await client.set(key, own.join(' '), 'NX');
-    const [a = NaN, b = NaN] = ((await client.get(key)) ?? '').split(' ').map(Number);
-    if (!Number.isInteger(a) || !Number.isInteger(b)) throw new Error(`${key} contains unexpected data`);
-    this.#seeds = [a, b];
+    const local = (this.#seeds ?? this.#limits[0]?.table.seeds ?? [0, 0]).join(' ');
+    await client.set(key, local, 'NX');
+    const [stored, dated] = await Promise.all([client.get(key), client.get(`${key}:since`)]);
+    const storedSinceMs = sinceMsOf(stored, dated);
+    const seeds = this.#seedsSinceMs < storedSinceMs ? local : (stored ?? local);
+    const parsed = parseSeeds(seeds, key);
+    const sinceMs = Math.min(this.#seedsSinceMs, storedSinceMs);
+    if (seeds !== stored) await client.set(key, seeds);
+    if (dated !== `${seeds} ${sinceMs}`) await client.set(`${key}:since`, `${seeds} ${sinceMs}`);
+    this.#seeds = parsed;
+    this.#seedsSinceMs = sinceMs;
     this.#useSeeds();
     this.#agreedAt = performance.now();
   }
@@ -174,4 +187,16 @@ export class ReplicaCounts {
     for (const { count, current, previous } of receipt.shared) published.learn(count, current, previous);
     await publishTimes(client, publication, receipt);
   }
+}
+
+function parseSeeds(text: string, key: string): readonly [number, number] {
+  const [a = NaN, b = NaN] = text.split(' ').map(Number);
+  if (!Number.isInteger(a) || !Number.isInteger(b)) throw new Error(`${key} contains unexpected data`);
+  return [a, b];
+}
+
+/** `dated` is `A B MS`. Seeds that it does not name count as new, because 0.12.0 and earlier releases write no date. */
+function sinceMsOf(seeds: string | null, dated: string | null): number {
+  const [, datedSeeds, ms] = /^(.+) (\d+)$/.exec(dated ?? '') ?? [];
+  return datedSeeds === seeds ? Number(ms) : Date.now();
 }

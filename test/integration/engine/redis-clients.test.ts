@@ -98,6 +98,26 @@ describeWithRedis('replicas share a cache by Redis', () => {
     });
   });
 
+  for (const client of ['standard', 'cluster'] as const)
+    it(`as ${client}, with a CA that is replaced`, async () => {
+      const options = await startTlsCluster('--cluster-announce-ip', '127.0.0.1');
+      await expectShared({ ...options, client }, () => {
+        const authority = new TestAuthority();
+        const { certificate, privateKey } = authority.server(['localhost']);
+        folder.write('cluster-ca.pem', authority.certificate);
+        const files = [
+          ...['tls-cert-file', folder.write('next.pem', certificate)],
+          ...['tls-key-file', folder.write('next.key', privateKey)],
+        ];
+        return administer(
+          servers[0]!,
+          ['CONFIG', 'SET', ...files],
+          ['CLIENT', 'KILL', 'TYPE', 'normal'],
+          ['CLIENT', 'KILL', 'TYPE', 'pubsub'],
+        );
+      });
+    });
+
   it('in the configured database', async () => {
     await expectShared({ endpoints: [{ host: '127.0.0.1', port: (await start()).port }], db: 1 });
   });

@@ -254,6 +254,62 @@ describeWithRedis('a Redis that fails and comes back', function () {
     expect(await second.loadFromTier('kept')).to.equal('old');
   });
 
+  it('still delivers a purge while it refuses writes, and deletes the records afterwards', async () => {
+    const primary = await redis();
+    const [first, second] = [await connected(at(primary.port)), await connected(at(primary.port))];
+    for (const key of ['purged', 'kept']) await first.store(key, 'old');
+    expect(await second.loadFromTier('purged')).to.equal('old');
+    await command(primary, 'CONFIG', 'SET', 'min-replicas-to-write', '1');
+    expect(await first.purge(byUrl('purged')).catch(messageOf)).to.include('NOREPLICAS');
+    await until(async () => (await second.loadFromTier('purged')) === undefined);
+    expect(await second.loadFromTier('kept')).to.equal('old');
+    await command(primary, 'CONFIG', 'SET', 'min-replicas-to-write', '0');
+    await until(async () => !(await second.isInTier('purged')));
+  });
+
+  it('is emptied once after the failover of a cluster, whatever idle and new replicas know [extended]', async () => {
+    const startNode = async () => {
+      const bus = String(await freePort());
+      const node = await redis(
+        '--cluster-enabled',
+        'yes',
+        '--cluster-port',
+        bus,
+        '--cluster-config-file',
+        `${bus}.conf`,
+        '--repl-diskless-sync-delay',
+        '0',
+      );
+      return Object.assign(node, { bus, id: String(await command(node, 'CLUSTER', 'MYID')) });
+    };
+    const [main, old, next] = [await startNode(), await startNode(), await startNode()];
+    const reports = (node: RedisServer, text: string, ...words: [string, string]): Promise<void> =>
+      until(async () => String(await command(node, ...words)).includes(text));
+    // No key that an idle replica polls is in the one slot that fails over.
+    await command(main, 'CLUSTER', 'ADDSLOTSRANGE', '1', '16383');
+    await command(old, 'CLUSTER', 'ADDSLOTS', '0');
+    for (const [node, { port, bus }] of [
+      [main, old],
+      [main, next],
+      [next, old],
+    ] as const)
+      await command(node, 'CLUSTER', 'MEET', '127.0.0.1', String(port), bus);
+    for (const node of [main, old, next]) await reports(node, 'cluster_state:ok', 'CLUSTER', 'INFO');
+    await command(next, 'CLUSTER', 'REPLICATE', old.id);
+    await reports(next, 'master_link_status:up', 'INFO', 'replication');
+    for (const node of [main, old]) await reports(node, `slave ${old.id}`, 'CLUSTER', 'NODES');
+    const options = { client: 'cluster', ...at(main.port) } as const;
+    const idle = await connected(options);
+    await command(next, 'CLUSTER', 'FAILOVER');
+    for (const node of [main, old, next]) await reports(node, `slave ${next.id}`, 'CLUSTER', 'NODES');
+    const newcomer = await connected(options);
+    await newcomer.store('page', 'shared');
+    for (let round = 0; round < 3; round++)
+      for (const { host } of [idle, newcomer]) await host.backing.catchUp?.();
+    expect(warnings.filter((line) => line.includes('may have lost purges'))).to.have.length(1);
+    expect(await idle.loadFromTier('page')).to.equal('shared');
+  });
+
   it("keeps each namespace's purges and objects when another one floods the stream", async () => {
     const running = await redis();
     const options = { ...at(running.port), writeTimeoutMs: 30_000 };

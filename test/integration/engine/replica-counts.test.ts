@@ -189,6 +189,46 @@ describeWithRedis('a rate limit of several replicas', function () {
     expect(other.admitted(9, '192.0.2.2')).to.equal(1);
   });
 
+  for (const newcomerIs of ['of this release', 'of 0.12.0'])
+    it(`keeps the counts of idle replicas if a new one ${newcomerIs} is first at an empty Redis`, async () => {
+      const { seeds } = one;
+      expect(one.admitted(10)).to.equal(10);
+      await published(10);
+      await server.stop();
+      // Only the new replica can log in at first.
+      const users = ['default off', 'new on >pw ~* +@all'].flatMap((user) => ['--user', ...user.split(' ')]);
+      await server.run(...users);
+      const login = { ...options, username: 'new', password: { text: 'pw' } };
+      const admin = createClient(login);
+      await until(() => admin.status === 'ready');
+      if (newcomerIs === 'of 0.12.0') await admin.set('test:limits:seeds', '1 2');
+      const newcomer = new Replica(login);
+      try {
+        await until(async () => (await admin.get('test:limits:seeds')) === newcomer.seeds);
+        expect(newcomer.seeds).not.to.equal(seeds);
+        await admin.call('ACL', 'SETUSER', 'default', 'on', 'nopass', '~*', '+@all');
+        await published(10);
+        await until(() => newcomer.seeds === one.seeds);
+        expect([one.seeds, other.seeds, await admin.get('test:limits:seeds')]).to.deep.equal([
+          seeds,
+          seeds,
+          seeds,
+        ]);
+        expect([one.admitted(1), newcomer.admitted(1)]).to.deep.equal([0, 1]);
+        await until(() => newcomer.count('192.0.2.1') === 11);
+      } finally {
+        newcomer.close();
+        admin.disconnect();
+      }
+    });
+
+  it("logs Redis's own error when it refuses a transaction", async () => {
+    await redis.call('ACL', 'SETUSER', 'default', '-hincrby');
+    one.admitted(1);
+    await until(() => one.lines.length > 0);
+    expect(one.lines[0]).to.include('NOPERM').and.not.include('EXECABORT');
+  });
+
   it('holds for each alone while Redis hangs, and counts nothing twice when it goes on', async () => {
     server.signal('SIGSTOP');
     expect(one.admitted(2, '192.0.2.1')).to.equal(2);

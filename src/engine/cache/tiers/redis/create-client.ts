@@ -137,16 +137,13 @@ function reportNodeErrors(cluster: Cluster): void {
 function nodeTlsOf(tls: RedisTls, node: string, endpoints: readonly string[]): ConnectionOptions {
   if (tls.serverName !== undefined) return tlsOf(tls);
   const names = [node, ...endpoints];
-  return {
-    ...tlsOf(
-      tls,
-      names.find((name) => isIP(name) === 0),
-    ),
-    checkServerIdentity: (_, certificate) => {
-      const errors = names.map((name) => checkServerIdentity(name, certificate));
-      return errors.includes(undefined) ? undefined : errors[0];
-    },
+  const host = names.find((name) => isIP(name) === 0);
+  const options = tlsOf(tls, host);
+  options.checkServerIdentity = (_, certificate) => {
+    const errors = names.map((name) => checkServerIdentity(name, certificate));
+    return errors.includes(undefined) ? undefined : errors[0];
   };
+  return options;
 }
 
 function commonSettings(options: RedisOptions): ConnectionSettings {
@@ -219,12 +216,20 @@ function reconnectWhenDemoted(): (error: Error) => boolean {
   };
 }
 
-/** SNI carries host names only (RFC 6066 §3). */
+/** The client copies these options for each connection, which reads the CA file again. SNI carries host names only (RFC 6066 §3). */
 function tlsOf({ caFile, serverName, isVerified }: RedisTls, host?: string): ConnectionOptions {
   const servername = serverName ?? (host !== undefined && isIP(host) === 0 ? host : undefined);
+  let ca = caFile === undefined ? undefined : readFileSync(caFile);
   return {
     rejectUnauthorized: isVerified,
-    ...(caFile !== undefined && { ca: readFileSync(caFile) }),
+    get ca() {
+      try {
+        if (caFile !== undefined) ca = readFileSync(caFile);
+      } catch {
+        // The previous CA stays in use while the file is being replaced.
+      }
+      return ca;
+    },
     ...(servername !== undefined && { servername }),
   };
 }

@@ -3,6 +3,7 @@
  * If Redis loses entries, the replicas that saw them write them again.
  */
 import { randomUUID } from 'node:crypto';
+import { promisify } from 'node:util';
 import { Cluster } from 'ioredis';
 
 import type { Logger } from '../../../../shared/telemetry/logger.js';
@@ -32,8 +33,11 @@ class ServerIdentity {
     this.#key = key;
   }
 
-  /** Returns false if the server does not disclose its run ID, or the ACL denies the check. */
-  async hasChanged(): Promise<boolean> {
+  /**
+   * Returns false if a server does not disclose its run ID, or the ACL denies the check. An idle client of a cluster does not
+   * notice a failover, so it reads the list of primaries again before it contradicts the record.
+   */
+  async hasChanged(isRefreshed = false): Promise<boolean> {
     const ids = await this.#runIds();
     if (ids.length === 0) return false;
     this.#current = ids.join();
@@ -42,6 +46,10 @@ class ServerIdentity {
       throw error;
     });
     if (recorded === this.#current) return false;
+    if (this.#client instanceof Cluster && !isRefreshed) {
+      await promisify(this.#client.refreshSlotsCache.bind(this.#client))();
+      return this.hasChanged(true);
+    }
     if (recorded?.split(',').some((id) => !ids.includes(id)) === true) return true;
     await this.accept();
     return false;
@@ -171,7 +179,11 @@ export class PurgeSync {
   async #send(purge: Purge): Promise<{ readonly unrecorded: unknown } | undefined> {
     const message = { from: this.#self, serial: this.#serial++, purge };
     const entry = entryOf(message);
-    await this.#unlink(entry);
+    await this.#unlink(entry).catch(async (error: unknown) => {
+      // A Redis that refuses writes still delivers messages, so connected replicas stop serving the records.
+      await this.#channel.publish(message).catch(() => undefined);
+      throw error;
+    });
     const result = await this.#record(entry).catch((unrecorded: unknown) => ({ unrecorded }));
     const isRecorded = typeof result === 'string';
     if (isRecorded && (purge.isOrdered || purge.keepsRecords))
