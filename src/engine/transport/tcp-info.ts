@@ -78,7 +78,10 @@ function read(fd: number, option: 'TCP_INFO' | 'SO_MEMINFO' = 'TCP_INFO'): boole
 }
 
 function systemFor(fd: number): SystemCalls | null {
-  if (fd < 0) return null;
+  return fd < 0 ? null : availableSystemCalls();
+}
+
+export function availableSystemCalls(): SystemCalls | null {
   if (system === undefined) system = tryLoad();
   return system;
 }

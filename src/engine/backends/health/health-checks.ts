@@ -33,6 +33,7 @@ export interface ProbedEndpoint {
 }
 
 export interface HealthCheckServices {
+  /** The transport of TCP checks. */
   readonly transport: Transport;
   readonly http: UpstreamRegistry;
   readonly streams: UpstreamRegistry<StreamEndpoint>;

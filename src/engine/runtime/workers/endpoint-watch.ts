@@ -22,7 +22,9 @@ import type { EndpointState } from '../../backends/upstream/endpoint-state.js';
 import { UpstreamRegistry } from '../../backends/upstream/upstream-registry.js';
 import { usableOf } from '../../backends/upstream/watched-endpoints.js';
 import { BufferPool } from '../../transport/buffer-pool.js';
+import { halfOpenSocket } from '../../backends/health/half-open-socket.js';
 import { NetTransport } from '../../transport/net/net-transport.js';
+import type { FaultReport } from '../../transport/transport.js';
 import { SecureContexts } from '../../transport/tls/secure-contexts.js';
 import { EndpointRows } from './endpoint-rows.js';
 import type { List } from '../../../shared/util/collections/list.js';
@@ -151,16 +153,17 @@ export class EndpointWatch implements WatchedBackends {
 
   #createChecks(): HealthChecks {
     const { logger, metrics } = this.#options;
-    const transport = new NetTransport(({ code, error }) => {
+    const onFault: FaultReport = ({ code, error }) => {
       logger.error({ code, err: error }, 'transport fault in a health check');
-    });
+    };
+    const transport = new NetTransport(onFault);
     const wheel = new TimerWheel();
     wheel.start();
     this.#wheel = wheel;
     const contexts = new SecureContexts();
     const counters = new Float64Array(COUNTERS_LENGTH);
     return new HealthChecks({
-      transport,
+      transport: new NetTransport(onFault, halfOpenSocket),
       http: new UpstreamRegistry(
         contexts,
         httpConnectors({ transport, wheel, counters, buffers: new BufferPool() }),

@@ -25,15 +25,20 @@ function keepAlive(socket: Socket, { idleSeconds, intervalSeconds, probes }: Kee
   socket.setKeepAlive(true, idleSeconds * 1000, intervalSeconds * 1000, probes);
 }
 
+type OpenSocket = (options: ConnectOptions) => number | undefined;
+
 /** The transport that uses only Node's documented API. It is slower than `handle`, but relies on no internals. */
 export class NetTransport implements Transport {
   readonly name = 'net';
   readonly defersHandshakes = true;
   readonly #report: FaultReport;
+  readonly #openSocket: OpenSocket | undefined;
   readonly #sessions = new ClientSessions();
 
-  constructor(report: FaultReport) {
+  /** `openSocket` may supply the descriptor of a new connection, with options that Node.js cannot set. */
+  constructor(report: FaultReport, openSocket?: OpenSocket) {
     this.#report = report;
+    this.#openSocket = openSocket;
   }
 
   createServerContext(options: ServerContextOptions): ServerContext {
@@ -68,6 +73,7 @@ export class NetTransport implements Transport {
     return NetConnection.connecting(
       (onread) =>
         connect({
+          fd: this.#openSocket?.(options),
           host: options.address,
           port: options.port,
           allowHalfOpen: true,
