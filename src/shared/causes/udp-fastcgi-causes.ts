@@ -44,6 +44,11 @@ export const UDP_FASTCGI_CAUSES = {
     text: 'the FastCGI response is invalid',
     fix: "Check that the Service's port speaks FastCGI, and which headers the script sends.",
   },
+  'fastcgi-stderr': {
+    text: 'the FastCGI application wrote to stderr',
+    fix: "For whole messages in PHP-FPM's own log, set `catch_workers_output`.",
+    isWarning: true,
+  },
   'fastcgi-length-required': {
     status: 411,
     text: 'a request body without a length is too large for FastCGI',

@@ -5,8 +5,9 @@ import { BadResponse, END_REQUEST, RecordReader, STDERR, STDOUT } from './record
 
 const MAX_HEAD_BYTES = 64 * 1024;
 const FIELD = /^([\w!#$%&'*+.^`|~-]+):([\t -~\x80-\xff]*)$/;
-/** A name without a colon, as PHP sends it for `header('Name')`. It says nothing, so it is dropped. */
-const BARE_NAME = /^[\w!#$%&'*+.^`|~-]*$/;
+/** A line without a colon or white space, as PHP sends it for `header('charset=utf-8')`. It is dropped, as in nginx. */
+const BARE_WORD = /^[!-9;-~\x80-\xff]*$/;
+const MAX_STDERR_BYTES = 200;
 const NOT_FOR_CLIENTS = [
   'status',
   'connection',
@@ -33,13 +34,17 @@ export class CgiResponse {
   isOver = false;
   readonly #records = new RecordReader();
   readonly #method: string;
+  /** Undefined once it has been called. */
+  #onStderr: ((start: string) => void) | undefined;
   /** The part of the head received so far. Undefined once it is complete. */
   #head: Buffer | undefined = Buffer.alloc(0);
   /** The number of announced body bytes that have not arrived yet. */
   #left = Infinity;
 
-  constructor(method: string) {
+  /** `onStderr` gets the start of the application's standard error output, as printable ASCII. */
+  constructor(method: string, onStderr?: (start: string) => void) {
     this.#method = method;
+    this.#onStderr = onStderr;
   }
 
   /**
@@ -74,22 +79,33 @@ export class CgiResponse {
     return { head, body, isLast: isOver || this.#left === 0 };
   }
 
-  /** The application's standard error output is meant for its own log. */
   #outputOf(bytes: Buffer): { readonly output: Buffer; readonly isOver: boolean } {
     const parts: Buffer[] = [];
     for (const { type, content } of this.#records.read(bytes)) {
       if (type === END_REQUEST) return { output: Buffer.concat(parts), isOver: true };
       if (type === STDOUT) parts.push(content);
       else if (type !== STDERR) throw new BadResponse(`unexpected FastCGI record type ${type}`);
+      else if (content.length > 0) {
+        this.#onStderr?.(escaped(content.subarray(0, MAX_STDERR_BYTES)));
+        this.#onStderr = undefined;
+      }
     }
     return { output: Buffer.concat(parts), isOver: false };
   }
 }
 
+/** The text may repeat a client's input, so it must not be able to forge a log line or control a terminal. */
+function escaped(bytes: Buffer): string {
+  return bytes
+    .toString('latin1')
+    .replace(/\n$/, '')
+    .replace(/[^ -~]/g, (byte) => `\\x${byte.charCodeAt(0).toString(16).padStart(2, '0')}`);
+}
+
 function parseHead(text: string): PlainResponseHead {
   const fields = new FieldList();
   for (const line of text.split(/\r?\n/)) {
-    if (BARE_NAME.test(line)) continue;
+    if (BARE_WORD.test(line)) continue;
     const [, name, value = ''] = FIELD.exec(line) ?? [];
     if (name === undefined) throw new BadResponse('malformed response header line');
     // Not `trim`, for which the byte 0xA0 is white space.

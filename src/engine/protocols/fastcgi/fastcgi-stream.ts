@@ -99,7 +99,9 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
     this.#options = options;
     this.endpoint = options.endpoint;
     this.#request = new CgiRequest(request, options.settings);
-    this.#response = new CgiResponse(request.head.method);
+    this.#response = new CgiResponse(request.head.method, (start) => {
+      reportCause('fastcgi-stderr', { remoteAddress: this.endpoint.address }, start);
+    });
     this.#buffer = new ResponseBuffer(request.namespace);
     this.#handler = handler;
     this.namespace = request.namespace;

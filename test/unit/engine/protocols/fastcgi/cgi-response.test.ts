@@ -42,6 +42,7 @@ describe('the response of a FastCGI application', () => {
   for (const [what, head] of Object.entries({
     'no headers': '',
     'a name without a colon': 'Oops\r\n',
+    'a word without a colon that is no token': 'charset=utf-8\r\ntext/html;a="\xe9"\r\n',
     'an empty Content-Length': 'Content-Length:\r\n',
   }))
     it(`is served with ${what}`, () => {
@@ -50,6 +51,20 @@ describe('the response of a FastCGI application', () => {
       expect([status, contentLength, part.body.toString()]).to.deep.equal([200, -1, 'ab\n\ncd']);
       expect([fields.has('oops'), fields.has('content-length')]).to.deep.equal([false, false]);
     });
+
+  it('reports the start of stderr once, as printable ASCII', () => {
+    const starts: string[] = [];
+    const bytes = Buffer.concat([
+      record(7, ''),
+      record(7, `a\n\x1b\x9b${'b'.repeat(999)}`),
+      output('\nbody'),
+    ]);
+    const part = new CgiResponse('GET', (start) => starts.push(start)).read(bytes);
+    expect([starts, part?.body.toString()]).to.deep.equal([
+      [String.raw`a\x0a\x1b\x9b` + 'b'.repeat(196)],
+      'body',
+    ]);
+  });
 
   it('has one Content-Length of several equal ones', () => {
     const { fields } = read('Content-Length: 2\nContent-Length: 2\n\nab')!.head!;
@@ -60,7 +75,7 @@ describe('the response of a FastCGI application', () => {
     'a status line': output('HTTP/1.1 404 Not Found\n\n'),
     HTTP: Buffer.from('HTTP/1.1 400 Bad Request\r\n\r\n'),
     'an unknown record': record(11, ''),
-    'a body without a head': output('<html>\n\n</html>'),
+    'a body without a head': output('<html lang="en">\n\n</html>'),
     'no output': output(''),
     'a head without an end': output('X-A: 1\n'),
     'a carriage return in a value': output('X-A: 1\rX-B: 2\n\n'),
