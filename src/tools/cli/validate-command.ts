@@ -29,6 +29,7 @@ import { EXIT } from './exit-codes.js';
 import { firewallProblems } from '../../app/translation/firewall-rules.js';
 import { gatewayClassProblems, ingressClassProblems } from '../../app/translation/class-problems.js';
 import { count, leftAlone } from './left-alone.js';
+import { http3QueueWarnings } from './http3-queues.js';
 import { likelyMistakes } from './likely-mistakes.js';
 import { addMissingParents } from './missing-resources.js';
 import { statusProblems } from './status-problems.js';
@@ -113,6 +114,7 @@ export function findProblems(
     ...acmeHints(state),
     ...unsafeCaching(state, configuration),
     ...stepOrderWarnings(state, configuration),
+    ...http3QueueWarnings(state, configuration),
     ...missingParents(state),
     ...gatewayClassProblems(state, controllerName),
     ...ingressClassProblems(state, ingressSettings(loaded)),

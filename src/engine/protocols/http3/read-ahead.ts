@@ -1,12 +1,7 @@
 /**
- * All streams of a connection share one flow control window. OpenSSL returns credit only for data that is read, and has no
- * setting for a window or for the number of streams. A stream that nobody reads would therefore block the others.
- *
- * Once the bodies that a step has paused have exhausted the window, the connection buffers them until none is left, within a
- * fair share below `MARK.buffers`. It must not begin earlier: reading widens a stream's own window, so that it blocks
- * more when the memory runs out. A body that waits for a slow backend is left alone: that client should slow down.
- *
- * A request beyond `max_concurrent_streams` is started instead, which needs less memory than its body.
+ * The streams of a connection share one flow control window, so uploads that wait in a queue can block an admitted upload.
+ * When that happens, the connection buffers the waiting uploads until none is left, within its fair share of memory. Uploads
+ * beyond `max_concurrent_streams` are started instead, which takes less memory than their bodies.
  */
 import { fairRoom } from '../../../shared/util/fair-share.js';
 import { copyFitting } from '../../transport/copy-bytes.js';
@@ -14,13 +9,14 @@ import { NOTHING_YET, type QuicConnection, type QuicStream, type StreamInflow } 
 import { MARK, quicLease, roomBelow } from '../quic/quic-memory.js';
 import { MIN_BLOCKING_BYTES } from '../quic/receive-account.js';
 
-/** What a request beyond the limit counts for: the chunk of its body that a slow backend has not accepted. */
+/** A request beyond `max_concurrent_streams` is charged for one chunk of its body, which a slow backend may leave unread. */
 const EXTRA_REQUEST_BYTES = 64 * 1024;
 const BLOCK_BYTES = 16 * 1024;
 
-/** What the decision needs to know of a request. */
 interface Upload {
+  /** The upload waits for admission, as in a queue. */
   readonly isHeld: boolean;
+  /** The upload was admitted, and the gateway is ready for more of its body. */
   readonly awaitsInput: boolean;
   readonly inflow: StreamInflow;
 }
@@ -32,7 +28,7 @@ export class ReadAhead {
   #extraRequests = 0;
   #blocks = 0;
   #isBuffering = false;
-  /** How much the requests had received at the last tick, if any was held. */
+  /** The bytes that all requests had received at the last tick. Undefined if no upload was waiting. */
   #arrived: number | undefined = undefined;
 
   constructor(quic: QuicConnection) {
@@ -55,7 +51,7 @@ export class ReadAhead {
     return this.#hasRoom(roomBelow(MARK.buffers));
   }
 
-  /** Reading widens the connection's window, which the client then fills. So the largest window must fit before it begins. */
+  /** Buffering makes OpenSSL enlarge the connection's window, so it begins only if the largest window fits in memory. */
   onClock(requests: Iterable<Upload>): void {
     const uploads = this.#isBuffering || this.#quic.mayBeBlocked ? [...requests] : [];
     if (!uploads.some(({ isHeld }) => isHeld)) this.stop();
@@ -81,7 +77,7 @@ export class ReadAhead {
     this.charge();
   }
 
-  /** Call it also when data has arrived, which uses up the reservation. */
+  /** Charges the buffers, and reserves the rest of the largest window while buffering. Received data reduces that rest. */
   charge(): void {
     const more = this.#ownBytes + (this.#isBuffering ? this.#quic.unchargedWindowBytes : 0) - this.bytes;
     if (more > 0) this.#lease.force(more);
@@ -89,8 +85,8 @@ export class ReadAhead {
   }
 
   /**
-   * OpenSSL does not report the window. It counts as exhausted if the held bodies are enough to fill it, and nothing has
-   * arrived since the last tick although a stream's own window has room.
+   * OpenSSL does not report the connection's window. The window counts as exhausted if the waiting uploads are large enough
+   * to fill it, and no data has arrived since the last tick although an admitted upload has stream credit.
    */
   #isExhausted(uploads: readonly Upload[]): boolean {
     const before = this.#arrived;
@@ -100,7 +96,7 @@ export class ReadAhead {
     for (const { isHeld, awaitsInput, inflow } of uploads) {
       arrived += inflow.arrived;
       if (isHeld) heldBytes += inflow.unread;
-      isExpected ||= (isHeld || awaitsInput) && inflow.hasCredit;
+      isExpected ||= awaitsInput && inflow.hasCredit;
     }
     this.#arrived = arrived;
     return arrived === before && isExpected && heldBytes >= MIN_BLOCKING_BYTES;
@@ -116,7 +112,7 @@ export class ReadAhead {
   }
 }
 
-/** Filled before it is charged, so that a stream without data needs no block. */
+/** The next block is filled before it is charged, so that a stream without data needs no block. */
 let spare: Buffer | undefined;
 
 /** Reads a stream, beginning with what was read ahead. Blocks are filled completely, so tiny frames take no more memory. */

@@ -320,6 +320,13 @@ describe('Http3Connection', () => {
       return [own, stream];
     }
 
+    /** Like `pause`, beside an admitted upload that receives nothing. */
+    function block(bytes: number): [Fixture, FakeQuicStream] {
+      const [own, stream] = pause(bytes);
+      own.open([requestFrame('/', POST)], false);
+      return [own, stream];
+    }
+
     function tick({ connection }: Fixture, count: number): void {
       for (let done = 0; done < count; done++) {
         connection.onClock(0);
@@ -329,7 +336,7 @@ describe('Http3Connection', () => {
 
     for (const [title, pausedBy, bytes, hasCredit, sibling, isRead] of [
       ['for an upload that gets nothing', 'step', WINDOW, false, 'silent', true],
-      ['for a request that the client cannot begin', 'step', WINDOW, true, 'none', true],
+      ['while no upload has been admitted', 'step', WINDOW, true, 'none', false],
       ['while another upload makes progress', 'step', WINDOW, true, 'sending', false],
       ['that is too small to fill the window', 'step', 512 * 1024, true, 'silent', false],
       ['that only its own window has stopped', 'step', WINDOW, false, 'none', false],
@@ -350,7 +357,7 @@ describe('Http3Connection', () => {
       const step = fc.record({ bytes: fc.oneof(fc.nat(20), fc.nat(70_000)), isResumed: fc.boolean() });
       fc.assert(
         fc.property(fc.array(step, { maxLength: 12 }), (steps) => {
-          const [own, stream] = pause(WINDOW);
+          const [own, stream] = block(WINDOW);
           tick(own, 2);
           const parts = steps.map(({ bytes }) => randomBytes(bytes));
           // Each resumption delivers one chunk.
@@ -372,7 +379,7 @@ describe('Http3Connection', () => {
     });
 
     it('frees what it has read when the client cancels the request', () => {
-      const [own, stream] = pause(MIB);
+      const [own, stream] = block(MIB);
       tick(own, 2);
       expect(held() - before).to.be.within(MIB, 1.1 * MIB);
       stream.isReset = true;
@@ -383,7 +390,7 @@ describe('Http3Connection', () => {
     it("stays below two thirds of QUIC's 12 MiB, full windows included", () => {
       memoryBudget.setLimit(16 * MIB);
       const taken = [0, 1].map(() => {
-        const [own] = pause(12 * MIB);
+        const [own] = block(12 * MIB);
         own.quic.unchargedWindowBytes = 2 * MIB;
         tick(own, 2);
         return own.connection.heldBytes / MIB;
@@ -393,7 +400,7 @@ describe('Http3Connection', () => {
     });
 
     it('returns the memory for the window when no body is paused', () => {
-      const [own] = pause(MIB);
+      const [own] = block(MIB);
       own.quic.unchargedWindowBytes = 2 * MIB;
       tick(own, 2);
       expect(held() - before).to.be.above(3 * MIB);
