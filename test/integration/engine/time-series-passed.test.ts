@@ -101,7 +101,7 @@ describe('queries that cannot be split', function () {
       await send(upTo(120));
       // Only the sum of the stored and the fetched rows is too large.
       state.body = 'a\t120\n'.repeat(MAX_DECODED_ROWS);
-      for (const most of [2, 2, 1]) {
+      for (const most of [2, 1, 1]) {
         state.received = [];
         expect((await send(upTo(180))).headers['cache-status']).to.include('detail=too-many-rows');
         expect((await send(upTo(120))).body).to.equal('a\n');

@@ -5,7 +5,7 @@ import { FILL_EMPTY_COLUMN, METRICSQL, ROW_BUDGET, TOO_MANY_ROWS } from '../seri
 /** How long such a query is not split again. */
 const HOLDS_MS = 60_000;
 /** These reasons are not transient, so one occurrence suffices and counts for longer. */
-const CERTAIN = new Set([ROW_BUDGET, METRICSQL, FILL_EMPTY_COLUMN]);
+const CERTAIN = new Set([ROW_BUDGET, METRICSQL, FILL_EMPTY_COLUMN, TOO_MANY_ROWS]);
 const CERTAIN_MS = 600_000;
 const MAX_QUERIES = 1000;
 
@@ -33,13 +33,11 @@ export class UncacheableQueries {
 
   add(key: string, steps: StepRange, reason: string, nowMs: number): void {
     const isCertain = CERTAIN.has(reason);
-    const isTooLong = reason === TOO_MANY_ROWS;
-    const previous = isTooLong ? this.#queries.get(key) : this.#entryFor(key, steps);
     this.#queries.set(key, {
       reason,
       endMs: nowMs + (isCertain ? CERTAIN_MS : HOLDS_MS),
-      minSteps: isTooLong ? lengthOf(steps) : 0,
-      isRepeated: isCertain || previous !== undefined,
+      minSteps: reason === TOO_MANY_ROWS ? lengthOf(steps) : 0,
+      isRepeated: isCertain || this.#entryFor(key, steps) !== undefined,
     });
   }
 

@@ -239,7 +239,7 @@ export class RangeResponder {
     if (outcome.type === 'part') plan.queries.accelerated += 1;
     else if (outcome.type !== 'lost')
       plan.queries.recordPassed('reason' in outcome ? outcome.reason : 'no-response');
-    if (outcome.type === 'uncacheable' && outcome.reason === METRICSQL)
+    if (outcome.type === 'uncacheable' && [METRICSQL, TOO_MANY_ROWS].includes(outcome.reason))
       this.#uncacheable.add(identity.key, seriesQuery.steps, outcome.reason, requestedAtMs);
   }
 

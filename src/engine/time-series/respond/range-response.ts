@@ -326,5 +326,5 @@ function endOf(
   // An error for one part applies to the whole window. Other content besides series may differ for the whole window.
   return response && (isWhole || response.status >= 400)
     ? { type: 'words', reason, response }
-    : { type: 'whole', reason, isLasting: reason === OVERLAP_DIFFERS };
+    : { type: 'whole', reason, isLasting: reason === OVERLAP_DIFFERS || reason === TOO_MANY_ROWS };
 }

@@ -21,11 +21,9 @@ describe('UncacheableQueries', () => {
 
   it('passes only windows at least as long as one with too many rows', () => {
     const queries = new UncacheableQueries();
-    for (const nowMs of [0, 1]) {
-      queries.add('a', DAY, 'too-many-rows', nowMs);
-      queries.remove('a', HOUR);
-    }
-    const found = [HOUR, DAY, { from: 0, to: 1440 }].map((steps) => queries.find('a', steps, 2));
+    queries.add('a', DAY, 'too-many-rows', 0);
+    queries.remove('a', HOUR);
+    const found = [HOUR, DAY, { from: 0, to: 1440 }].map((steps) => queries.find('a', steps, 300_000));
     expect(found).to.deep.equal([undefined, 'too-many-rows', 'too-many-rows']);
     queries.add('a', HOUR, 'time-zone', 3);
     expect(queries.find('a', HOUR, 4)).to.equal(undefined);
