@@ -17,7 +17,8 @@ export const PROMQL: TokenRules = [
       /(?:\d+(?:ms|[smhdwy]))+|0[xX][\da-fA-F_]+|(?:\d[\d_]*(?:\.[\d_]*)?|\.\d[\d_]*)(?:[eE][+-]?\d+)?/y,
     ),
   ],
-  ['name', matching(/[a-zA-Z_:][\w:]*/y)],
+  // Prometheus 3.17 and VictoriaMetrics accept dots and Unicode letters in names without quotes.
+  ['name', matching(/[\p{L}_:][\p{L}\p{Nd}_:.]*/uy)],
   ['sign', matching(/[-+*/%^=!~<>(){}[\],@]/y)],
 ];
 

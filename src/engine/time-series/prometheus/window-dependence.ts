@@ -47,7 +47,8 @@ function dependenceOf(words: readonly Word[]): WindowDependence {
   let lookaheadMs = 0;
   let pinnedMs: number | undefined;
   for (const [index, word] of words.entries()) {
-    if (isUnknown(words, index)) return { splittable: false, reason: `function-${word.text.slice(0, 50)}` };
+    // The reason appears in a header, and the exception reduces it to ASCII.
+    if (isUnknown(words, index)) throw new NotSplittable(`function-${word.text.slice(0, 50)}`);
     if (word.text === '@') {
       const time = signedNumber(words, index + 1);
       if (time === undefined) return { splittable: false, reason: 'at-modifier' };

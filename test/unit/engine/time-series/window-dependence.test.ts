@@ -15,6 +15,8 @@ describe('windowDependence', () => {
     'x[1h30m:] > bool 0x1F',
     'count_values("v", `a\\(`)',
     'topk(3, -x ^ 2) unless (y)',
+    'sum by (a.b) (rate(http.server.duration[5m])) * .5',
+    'température{città="a"} + 温度2 + a.smoothed',
   ]) {
     it(`finds that nothing in ${query} depends on the window`, () => {
       expect(windowDependence(query)).to.deep.equal(INDEPENDENT);
@@ -26,6 +28,9 @@ describe('windowDependence', () => {
     ['rate(x[5m] @ start())', 'at-modifier'],
     ['end ( ) - x', 'function-end'],
     ['running_sum(x)', 'function-running_sum'],
+    ['a.rate(x[1m])', 'function-a-rate'],
+    ['a温度b(x)', 'function-a-b'],
+    ['a.b @ end()', 'at-modifier'],
     ['x[range()]', 'function-range'],
     ['x offset (5m)', 'function-offset'],
     ['x @ "1"', 'at-modifier'],
