@@ -10,22 +10,17 @@ export function isDescribed(kind: string, key: string, { files, objects }: Files
 }
 
 /**
- * Describes a referenced object that is not in the files. A cluster may have it, so this is a warning. If a similar
- * name exists, it is probably a typo.
+ * Describes a referenced object that is not in the files. A cluster may have it, so this is a warning, even if a
+ * similar name suggests a typo.
  */
 export function describeMissing(
   kind: string,
   key: string,
   state: FilesState,
 ): Pick<FileProblem, 'severity' | 'message'> {
-  const message = `${kind} ${key} is not in these files`;
   const near = nearMiss(kind, key, state);
-  if (!near) return { severity: 'warning', message };
-  return {
-    // Namespaces are often set when the files are built, and names of Services are often alike.
-    severity: near.isNeighbour && kind.startsWith('Gateway') ? 'error' : 'warning',
-    message: `${message}, did you mean ${near.key}?`,
-  };
+  const hint = near ? `, did you mean ${near.key}?` : '';
+  return { severity: 'warning', message: `${kind} ${key} is not in these files${hint}` };
 }
 
 export function nearMiss(kind: string, key: string, { objects }: FilesState): NearestKey | undefined {

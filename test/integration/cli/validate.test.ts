@@ -94,7 +94,7 @@ describe('trickster-gateway validate', () => {
       [/routes\.yaml:\d+: HTTPRoute team\/bad-regex: /, ['UnsupportedValue', '(?>a)']],
       [/routes\.yaml:\d+: HTTPRoute team\/slip: /, ['prot', 'port']],
       [
-        /routes\.yaml:\d+: HTTPRoute team\/no-gateway: spec\.parentRefs/,
+        /routes\.yaml:\d+: warning: HTTPRoute team\/no-gateway: spec\.parentRefs/,
         ['infra/gwe', 'did you mean infra/gw?'],
       ],
       [/routes\.yaml:\d+: warning: TricksterCachePolicy team\/lost: /, ['HTTPRoute team/nowhere is not in']],
@@ -103,7 +103,7 @@ describe('trickster-gateway validate', () => {
       const found = lines.find((line) => location.test(line) && words.every((word) => line.includes(word)));
       expect(found, `${String(location)} ${words.join(' ')} in\n${text}`).to.be.a('string');
     }
-    expect(lines.at(-1)).to.match(/^\d+ objects, 6 problems, 4 warnings$/);
+    expect(lines.at(-1)).to.match(/^\d+ objects, 5 problems, 5 warnings$/);
   });
 
   it('is content with what is right', () => {
