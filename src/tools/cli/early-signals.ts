@@ -11,6 +11,8 @@ function end(signal: keyof typeof EXIT_STATUS): void {
 
 export function endOnSignals(): void {
   process.on('SIGINT', end).on('SIGTERM', end);
+  // The logrotate files of nginx and Traefik send SIGUSR1. Without a handler, Node.js would open its debugger.
+  process.on('SIGUSR1', () => undefined);
 }
 
 export function leaveSignals(): void {

@@ -21,7 +21,7 @@ describe('the built program', function () {
     expect(stdout).to.match(/runProgram \(.*\/src\/tools\/cli\/program\.ts:\d+/);
   });
 
-  it('drains on SIGTERM', async () => {
+  it('opens no debugger on SIGUSR1, and drains on SIGTERM', async () => {
     const directory = mkdtempSync(`${tmpdir()}/built-program-`);
     const [config, source] = [`${directory}/config.yaml`, `${directory}/source`];
     mkdirSync(source);
@@ -29,8 +29,11 @@ describe('the built program', function () {
     const child = new GatewayProcess(['run', '--config', config, '--source', source]);
     try {
       await child.until('its banner', () => child.output.includes('/trickster/'));
+      process.kill(child.pid, 'SIGUSR1');
       expect(await child.stop('SIGTERM')).to.equal(0);
-      expect(child.output).to.include('draining');
+      expect(child.output)
+        .to.include('draining')
+        .and.not.match(/debugger|inspector on/i);
     } finally {
       await child.stop();
       rmSync(directory, { recursive: true });
