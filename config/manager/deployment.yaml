@@ -4,6 +4,10 @@ metadata:
   name: trickster-gateway
   labels: &labels
     app.kubernetes.io/name: trickster-gateway
+  # When the kind changes, the old pods must serve until the new ones are ready. Flux cannot wait for that.
+  annotations:
+    argocd.argoproj.io/sync-options: PruneLast=true
+    kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   replicas: 2
   selector:

@@ -22,6 +22,16 @@ interface PrinterColumn {
   readonly jsonPath: string;
 }
 
+/**
+ * Deleting a CRD deletes every policy, and so opens their routes. Flux would also take `${NAME}` in a description for one of
+ * its variables.
+ */
+const GITOPS_ANNOTATIONS = {
+  'argocd.argoproj.io/sync-options': 'Prune=false,Delete=false',
+  'kustomize.toolkit.fluxcd.io/prune': 'disabled',
+  'kustomize.toolkit.fluxcd.io/substitute': 'disabled',
+};
+
 const AGE: PrinterColumn = { name: 'Age', type: 'date', jsonPath: '.metadata.creationTimestamp' };
 
 /** Of several targets a column shows the first. */
@@ -143,6 +153,7 @@ function toDefinition(own: OwnKind) {
     metadata: {
       name: `${plural}.${group}`,
       ...(Object.keys(own.labels).length > 0 && { labels: own.labels }),
+      annotations: GITOPS_ANNOTATIONS,
     },
     spec: {
       group,

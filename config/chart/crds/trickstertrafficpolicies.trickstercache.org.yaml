@@ -6,6 +6,10 @@ metadata:
   name: trickstertrafficpolicies.trickstercache.org
   labels:
     gateway.networking.k8s.io/policy: inherited
+  annotations:
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
+    kustomize.toolkit.fluxcd.io/substitute: disabled
 spec:
   group: trickstercache.org
   scope: Namespaced

@@ -73,10 +73,17 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- if kindIs "float64" . }}{{ toJson . }}{{ else }}{{ toString . }}{{ end }}
 {{- end }}
 
-{{- /* Not empty if the cluster has no GatewayClass kind. Without a cluster, as in `helm template`, Helm knows no kinds at all. */ -}}
+{{- /*
+Takes the context and a kind, and is not empty if the cluster lacks the kind. Without a cluster, as in `helm template`, Helm
+knows no kinds at all, and every object is rendered.
+*/ -}}
+{{- define "trickster-gateway.lacksKind" -}}
+{{- $kinds := (first .).Capabilities.APIVersions }}
+{{- if and ($kinds.Has "v1/Service") (not ($kinds.Has (last .))) }}true{{ end }}
+{{- end }}
+
 {{- define "trickster-gateway.lacksGatewayAPI" -}}
-{{- $kinds := .Capabilities.APIVersions }}
-{{- if and ($kinds.Has "v1/Service") (not ($kinds.Has "gateway.networking.k8s.io/v1/GatewayClass")) }}true{{ end }}
+{{- include "trickster-gateway.lacksKind" (list . "gateway.networking.k8s.io/v1/GatewayClass") }}
 {{- end }}
 
 {{- /* The label by which the Prometheus of kube-prometheus-stack selects PodMonitors and rules. */ -}}

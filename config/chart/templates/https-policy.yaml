@@ -1,6 +1,6 @@
 {{- /* With --reuse-values, a release from before this value has none. */ -}}
 {{- $isWanted := ne (toString .Values.service.protectHTTPS) "false" }}
-{{- if and $isWanted (.Capabilities.APIVersions.Has "admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy") }}
+{{- if and $isWanted (not (include "trickster-gateway.lacksKind" (list . "admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy"))) }}
 {{- $name := include "trickster-gateway.name" . }}
 {{- $spec := .Files.Get "generated/https-policy.yaml" | fromYaml }}
 {{- $_ := set (first $spec.matchConstraints.resourceRules) "resourceNames" (list $name) }}

@@ -30,9 +30,8 @@ metadata:
   name: {{ $name }}-dashboards
   namespace: {{ $.Release.Namespace | quote }}
   labels: {{- merge dict (.labels | default dict) (dict "grafana_dashboard" "1") $selector | toYaml | nindent 4 }}
-  {{- with .annotations }}
-  annotations: {{- toYaml . | nindent 4 }}
-  {{- end }}
+  # Flux would take Grafana's variables for its own.
+  annotations: {{- merge dict (.annotations | default dict) (dict "kustomize.toolkit.fluxcd.io/substitute" "disabled") | toYaml | nindent 4 }}
 data: {{- ($.Files.Glob "generated/*.json").AsConfig | nindent 2 }}
 {{- end }}
 {{- end }}

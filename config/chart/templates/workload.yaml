@@ -1,12 +1,17 @@
 {{- $name := include "trickster-gateway.name" . }}
 {{- $config := include "trickster-gateway.config" . }}
 {{- $claimsCache := and (eq .Values.kind "StatefulSet") .Values.diskCache.enabled (not .Values.diskCache.volume) }}
+{{- include "trickster-gateway.checkKindChange" . }}
 apiVersion: apps/v1
 kind: {{ .Values.kind }}
 metadata:
   name: {{ $name }}
   namespace: {{ $.Release.Namespace | quote }}
   labels: {{- include "trickster-gateway.selector" . | nindent 4 }}
+  # When the kind changes, the old pods must serve until the new ones are ready. Flux cannot wait for that.
+  annotations:
+    argocd.argoproj.io/sync-options: PruneLast=true
+    kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   {{- if not (or (eq .Values.kind "DaemonSet") (include "trickster-gateway.autoscales" .)) }}
   replicas: {{ .Values.replicas }}
@@ -20,7 +25,10 @@ spec:
   podManagementPolicy: Parallel
   {{- if $claimsCache }}
   volumeClaimTemplates:
-    - metadata: { name: disk-cache }
+    # The API server adds apiVersion and kind, which Argo CD would report as a difference.
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata: { name: disk-cache }
       spec:
         accessModes: [ReadWriteOnce]
         {{- with .Values.diskCache.storageClassName }}

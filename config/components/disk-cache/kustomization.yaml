@@ -20,7 +20,10 @@ patches:
       - op: add
         path: /spec/volumeClaimTemplates
         value:
-          - metadata: { name: disk-cache }
+          # The API server adds apiVersion and kind, which Argo CD would report as a difference.
+          - apiVersion: v1
+            kind: PersistentVolumeClaim
+            metadata: { name: disk-cache }
             spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 10Gi } } }
       - op: add
         path: /spec/template/spec/containers/0/volumeMounts/-

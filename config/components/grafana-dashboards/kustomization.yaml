@@ -14,3 +14,6 @@ configMapGenerator:
       labels:
         app.kubernetes.io/name: trickster-gateway
         grafana_dashboard: '1'
+      # Flux would take Grafana's variables for its own.
+      annotations:
+        kustomize.toolkit.fluxcd.io/substitute: disabled

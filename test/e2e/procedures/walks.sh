@@ -84,6 +84,7 @@ add_disk() {
   printed docs/guides/persistent-cache.md 'Mount a volume' yaml | add-lines
   if uses_helm; then
     printed docs/guides/persistent-cache.md 'Mount a volume' yaml 3 | add-lines
+    { apply_change 2>&1 || true; } | matches 'annotate deployment trickster-gateway helm.sh/resource-policy=keep'
     eval "$(printed docs/guides/persistent-cache.md 'Mount a volume')"
   else
     printed docs/guides/persistent-cache.md 'Mount a volume' yaml 2 | add-lines
