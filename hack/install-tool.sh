@@ -12,6 +12,8 @@ for tool; do
     traefik) version=3.7.1 package=traefik module=github.com/traefik/traefik/v3/cmd/traefik ;;
     kubeconform) version=0.7.0 package= module=github.com/yannh/kubeconform/cmd/kubeconform ;;
     kube-scheduler) version=1.34.3 package=kubernetes-server module=k8s.io/kubernetes/cmd/kube-scheduler ;;
+    argocd) version=3.4.3 package=argocd-cli module=github.com/argoproj/argo-cd/v3/cmd/argocd ;;
+    kustomize) version=5.8.1 package=kustomize module=sigs.k8s.io/kustomize/kustomize ;;
     *) echo "unknown tool: $tool" >&2; exit 2 ;;
   esac
   prefix=$tools/$tool-$version
@@ -19,8 +21,8 @@ for tool; do
   if [ ! -x "$program" ]; then
     if [ -n "$package" ] && command -v micromamba >/dev/null; then
       micromamba create --quiet --yes --prefix "$prefix" --channel conda-forge "$package=$version" >&2
-    elif [ "$tool" = traefik ] || [ "$tool" = kube-scheduler ]; then
-      # Its go.mod has replace directives, which `go install` refuses.
+    elif [[ $tool =~ ^(traefik|kube-scheduler|argocd|kustomize)$ ]]; then
+      # `go install` refuses the replace directives in their go.mod, or gives the program another name.
       echo "$tool is installed from conda-forge, which needs micromamba" >&2
       exit 1
     else

@@ -33,6 +33,10 @@ procedures: build cluster helm ## follow the manual's procedures on installation
 	@[ -n "$$CASES" ] || test/e2e/procedures/check-components.sh
 	@$(TSX) test/e2e/runner/main.ts procedures
 
+.PHONY: gitops
+gitops: build cluster helm ## follow the guide with the real Argo CD and Flux; needs micromamba; CASES=…
+	@$(TSX) test/e2e/runner/main.ts gitops
+
 ##@ Other programs
 
 .PHONY: test-traefik

@@ -1,4 +1,4 @@
-/** `make e2e` and, with the argument `procedures`, `make procedures`: runs each suite in clusters of its own. */
+/** `make e2e` and, with the argument `procedures` or `gitops`, the target of that name: runs each suite in clusters of its own. */
 import { existsSync } from 'node:fs';
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -29,15 +29,18 @@ const SUITES: readonly Suite[] = [
   { name: 'upgrade', clusters: 1, build: 'test/e2e/upgrade/prepare.sh' },
   { name: 'addons', clusters: 1, build: 'hack/addons/build.sh' },
 ];
-const PROCEDURES: Suite = { name: 'procedures', clusters: 'fresh', build: 'test/e2e/procedures/prepare.sh' };
+const SEPARATE_SUITES: readonly Suite[] = [
+  { name: 'procedures', clusters: 'fresh', build: 'test/e2e/upgrade/prepare.sh' },
+  { name: 'gitops', clusters: 'fresh', build: 'test/e2e/upgrade/prepare.sh' },
+];
 /** The exit code of a build whose sources are not available. */
 const SKIPPED = 77;
 const NOTHING: Counts = { passed: 0, failed: 0, skipped: 0 };
 const ONE_FAILURE: Counts = { ...NOTHING, failed: 1 };
 
 const selection = process.env['CASES'] ?? '';
-const isProcedures = process.argv[2] === PROCEDURES.name;
-const results = join(repository, 'build', isProcedures ? PROCEDURES.name : 'e2e');
+const separate = SEPARATE_SUITES.find(({ name }) => name === process.argv[2]);
+const results = join(repository, 'build', separate?.name ?? 'e2e');
 
 function print(text: string): void {
   process.stdout.write(text);
@@ -141,6 +144,6 @@ async function runSuites(suites: readonly Suite[]): Promise<Counts> {
 
 await rm(results, { recursive: true, force: true });
 await mkdir(results, { recursive: true });
-const { passed, failed, skipped } = await runSuites(isProcedures ? [PROCEDURES] : SUITES);
+const { passed, failed, skipped } = await runSuites(separate === undefined ? SUITES : [separate]);
 console.log(closingLine(passed, failed, skipped));
 process.exit(failed === 0 && passed > 0 ? 0 : 1);

@@ -1,0 +1,1 @@
+../prepare-argo-cd.sh
