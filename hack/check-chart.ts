@@ -15,7 +15,11 @@ const CHART = 'config/chart';
 
 interface Manifest {
   readonly kind: string;
-  readonly metadata: { readonly name: string; readonly namespace?: string };
+  readonly metadata: {
+    readonly name: string;
+    readonly namespace?: string;
+    readonly annotations?: Readonly<Record<string, string>>;
+  };
   readonly data?: Readonly<Record<string, string>>;
   readonly spec?: unknown;
   readonly rules?: readonly { readonly resources: readonly string[]; readonly verbs: readonly string[] }[];
@@ -66,14 +70,26 @@ function ofKind(kind: string, ...values: string[]): Manifest | undefined {
   return render(...values).find((one) => one.kind === kind);
 }
 
+/** Renders the production example's values and its folder. Monitoring is one line that is commented out in each. */
+function renderProduction(isMonitored: boolean): readonly [chart: string, folder: string] {
+  const folder = 'build/chart/production';
+  rmSync(folder, { recursive: true, force: true });
+  cpSync('config/production/kustomize', folder, { recursive: true });
+  cpSync('config/production/values.yaml', `${folder}/values.yaml`);
+  for (const base of ['config', 'crds']) cpSync(base, `${folder}/base/${base}`, { recursive: true });
+  if (isMonitored)
+    for (const file of [`${folder}/kustomization.yaml`, `${folder}/values.yaml`])
+      writeFileSync(file, readFileSync(file, 'utf8').replace(/# (?=- base|metrics:)/, ''));
+  const values = ['--namespace=trickster-gateway', `--values=${folder}/values.yaml`];
+  return [helm('template', 'trickster-gateway', CHART, ...values), run('kubectl', 'kustomize', folder)];
+}
+
 const checks: readonly (readonly [name: string, check: () => void])[] = [
   ['helm lint', () => void helm('lint', CHART, '--strict')],
   [
     'the same objects as config/default',
     () => {
-      const ours = comparable(
-        render('--api-versions=admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy'),
-      );
+      const ours = comparable(render());
       const theirs = comparable(manifests(run('kubectl', 'kustomize', 'config/default')));
       const different = [...new Set([...ours.keys(), ...theirs.keys()])].filter(
         (name) => !isDeepStrictEqual(ours.get(name), theirs.get(name)),
@@ -189,7 +205,7 @@ const checks: readonly (readonly [name: string, check: () => void])[] = [
     () => {
       const on = 'autoscaling.enabled=true';
       assert.deepEqual(
-        comparable(render(on, '--api-versions=admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy')),
+        comparable(render(on)),
         comparable(manifests(run('kubectl', 'kustomize', 'config/overlays/autoscaling'))),
       );
       for (const [kind, value, request] of [
@@ -206,12 +222,8 @@ const checks: readonly (readonly [name: string, check: () => void])[] = [
     },
   ],
   [
-    'the values of the production example give the objects of its folder',
+    'the values of the production example give the objects of its folder, and one line adds monitoring to each',
     () => {
-      const folder = 'build/chart/production';
-      rmSync(folder, { recursive: true, force: true });
-      cpSync('config/production/kustomize', folder, { recursive: true });
-      for (const base of ['config', 'crds']) cpSync(base, `${folder}/base/${base}`, { recursive: true });
       // The two grant the same permissions with other roles, and replace the pods with other annotations.
       const withoutRoles = (text: string): ReadonlyMap<string, unknown> =>
         comparable(
@@ -219,11 +231,35 @@ const checks: readonly (readonly [name: string, check: () => void])[] = [
             ({ kind }) => !/Role|Validating|CustomResource/.test(kind),
           ),
         );
-      const values = ['--namespace=trickster-gateway', '--values=config/production/values.yaml'];
-      assert.deepEqual(
-        withoutRoles(helm('template', 'trickster-gateway', CHART, ...values)),
-        withoutRoles(run('kubectl', 'kustomize', folder)),
+      for (const isMonitored of [false, true]) {
+        const [chart, folder] = renderProduction(isMonitored);
+        assert.deepEqual(withoutRoles(chart), withoutRoles(folder));
+        assert.equal(chart.includes('monitoring.coreos.com'), isMonitored);
+      }
+    },
+  ],
+  [
+    'Flux finds no variable to substitute, and neither tool prunes a CRD or the serving pods',
+    () => {
+      const workloads = ['disk-cache', 'hostnetwork'].map((name) =>
+        run('kubectl', 'kustomize', `config/overlays/${name}`),
       );
+      const all = [
+        ...[...renderProduction(true), ...workloads].flatMap(manifests),
+        ...render('kind=StatefulSet'),
+      ];
+      const expectAnnotation = (pattern: RegExp, key: string, value: RegExp): void => {
+        const matching = all.filter((one) => pattern.test(JSON.stringify(one)));
+        assert.notEqual(matching.length, 0, String(pattern));
+        for (const { kind, metadata } of matching)
+          assert.match(metadata.annotations?.[key] ?? '', value, `${kind} ${metadata.name} lacks ${key}`);
+      };
+      const [definition, workload] = [/"kind":"CustomResourceDefinition"/, /"containers":/];
+      expectAnnotation(/\$\{/, 'kustomize.toolkit.fluxcd.io/substitute', /^disabled$/);
+      for (const pattern of [definition, workload])
+        expectAnnotation(pattern, 'kustomize.toolkit.fluxcd.io/prune', /^disabled$/);
+      expectAnnotation(definition, 'argocd.argoproj.io/sync-options', /^Prune=false,Delete=false$/);
+      expectAnnotation(workload, 'argocd.argoproj.io/sync-options', /^PruneLast=true$/);
     },
   ],
   [
@@ -304,12 +340,17 @@ const checks: readonly (readonly [name: string, check: () => void])[] = [
     },
   ],
   [
-    'the GatewayClass is left out only if the cluster is known to lack its CRD',
+    'an object is left out only if the cluster is known to lack its kind',
     () => {
       const cluster = '--api-versions=v1/Service';
-      assert.ok(ofKind('GatewayClass'));
-      assert.ok(ofKind('GatewayClass', `${cluster},gateway.networking.k8s.io/v1/GatewayClass`));
-      assert.equal(ofKind('GatewayClass', cluster), undefined);
+      for (const [group, kind] of [
+        ['gateway.networking.k8s.io', 'GatewayClass'],
+        ['admissionregistration.k8s.io', 'ValidatingAdmissionPolicy'],
+      ] as const) {
+        assert.ok(ofKind(kind));
+        assert.ok(ofKind(kind, `${cluster},${group}/v1/${kind}`));
+        assert.equal(ofKind(kind, cluster), undefined);
+      }
     },
   ],
   [

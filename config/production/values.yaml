@@ -28,8 +28,5 @@ networkPolicy: { create: true }
 secretNamespaces: [shop]
 confineServiceWrites: true
 
-# Needs the Prometheus Operator. Set prometheusRelease to the name of your kube-prometheus-stack release.
-metrics:
-  prometheusRelease: kube-prometheus-stack
-  podMonitor: { create: true }
-  prometheusRule: { create: true }
+# With the Prometheus Operator, uncomment the next line, and name your release of kube-prometheus-stack in it.
+# metrics: { prometheusRelease: kube-prometheus-stack, podMonitor: { create: true }, prometheusRule: { create: true }, grafanaDashboards: { create: true } }

@@ -18,7 +18,7 @@ patches:
   - { path: ingress-class.yaml, target: { kind: IngressClass, name: trickster } }
   - { path: service.yaml, target: { kind: Service, name: trickster-gateway } }
   - { path: workload.yaml, target: { group: apps, name: trickster-gateway } }
-  # Set release to the name of your kube-prometheus-stack release.
+  # For monitoring, set release to the name of your kube-prometheus-stack release.
   - target: { kind: PodMonitor|PrometheusRule }
     patch: |
       kind: PodMonitor
@@ -27,6 +27,5 @@ components:
   - base/config/components/ha
   - base/config/components/narrow-role
   - base/config/components/network-policy
-  # These two need the Prometheus Operator.
-  - base/config/components/pod-monitor
-  - base/config/components/alerts
+  # With the Prometheus Operator, uncomment the next line.
+  # - base/config/components/monitoring

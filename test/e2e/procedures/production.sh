@@ -1,11 +1,6 @@
 # What the production example promises, with kustomize and with Helm.
 . ../walks.sh
 
-prepare_cluster() {
-  kubectl apply -f "$FIXTURES/prometheus-operator.yaml"
-  kubectl create namespace shop
-}
-
 expect_production() {
   local account=system:serviceaccount:trickster-gateway:trickster-gateway
   wait_for_rollout
@@ -18,5 +13,12 @@ expect_production() {
   [ "$(kubectl auth can-i patch services -n shop --as $account)" = no ]
   kubectl -n trickster-gateway get networkpolicy trickster-gateway
   kubectl -n trickster-gateway get service trickster-gateway -o jsonpath='{.spec.externalTrafficPolicy}' | matches Local
+}
+
+# add_monitoring FILE
+add_monitoring() {
+  kubectl apply -f "$FIXTURES/prometheus-operator.yaml"
+  sed -i '$s/# //' ~/my-gateway/"$1"
+  apply_change
   [ "$(kubectl -n trickster-gateway get podmonitors,prometheusrules -l release=kube-prometheus-stack -o name | wc -l)" = 2 ]
 }
