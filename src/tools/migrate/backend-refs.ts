@@ -32,7 +32,7 @@ export function convertBackendRef(
     });
   const converted = replacementOf(ref, all, location);
   if (typeof converted !== 'string') return converted;
-  conversion.workspace.report(route, `${path}: backend ${ref.kind} ${ref.name} ${converted}`, true);
+  conversion.workspace.reportClosed(route, `${path}: backend ${ref.kind} ${ref.name} ${converted}`);
   return ref;
 }
 

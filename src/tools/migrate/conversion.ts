@@ -103,7 +103,17 @@ export class Workspace {
     return this.#sources.get(`${group}/${kind} ${namespace}/${name}`);
   }
 
-  report(object: KubernetesObject, message: string, isClosed = false): void {
+  /** Reports that requests are served with a difference. */
+  report(object: KubernetesObject, message: string): void {
+    this.#addFinding(object, message, false);
+  }
+
+  /** Reports that requests fail until the user acts. */
+  reportClosed(object: KubernetesObject, message: string): void {
+    this.#addFinding(object, message, true);
+  }
+
+  #addFinding(object: KubernetesObject, message: string, isClosed: boolean): void {
     this.findings.set(`${describe(object)} ${message}`, {
       object: describe(object),
       message,
@@ -202,7 +212,7 @@ export class Conversion {
 
   close(source: KubernetesObject, message: string): void {
     this.blockers.add(source);
-    this.workspace.report(source, message, true);
+    this.workspace.reportClosed(source, message);
   }
 
   /** Closes the target if the only document of an object that `source` refers to is unreadable. */

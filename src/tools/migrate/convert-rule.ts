@@ -351,10 +351,9 @@ function applyExtension(
     return;
   }
   conversion.blockers.add({ apiVersion: `${group}/v1`, kind, metadata: { name, namespace } });
-  conversion.workspace.report(
+  conversion.workspace.reportClosed(
     route,
     `${path}: ${kind} ${name} ${convert ? 'is not in the input' : 'is not converted'}`,
-    true,
   );
 }
 

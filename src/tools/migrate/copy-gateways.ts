@@ -162,10 +162,9 @@ function infrastructureOf(workspace: Workspace, gateway: Gateway): Fields | unde
   const kept = copiedAnnotations(workspace, gateway, [...inherited, ...Object.entries(given)]);
   const blocker = conversion.blockers.size > 0 ? refs.at(-1) : undefined;
   if (blocker)
-    workspace.report(
+    workspace.reportClosed(
       gateway,
       'the copy is not served: set up its load balancer, then remove spec.infrastructure.parametersRef',
-      true,
     );
   if (kept.length === 0 && !labels && !blocker) return undefined;
   return {

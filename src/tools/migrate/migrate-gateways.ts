@@ -213,7 +213,7 @@ function copyRoute(variants: readonly Variant[], environment: RouteEnvironment):
   return [...Map.groupBy(variants, (variant) => JSON.stringify(variant.rules)).values()].flatMap((group) => {
     const converted = group[0]?.rules ?? [];
     if (!isHttp && converted.some(({ isClosed }) => isClosed)) {
-      workspace.report(route, 'is not copied to the listeners on which its access is restricted', true);
+      workspace.reportClosed(route, 'is not copied to the listeners on which its access is restricted');
       return [];
     }
     const own = group.map(({ attachment }) => attachment);

@@ -163,7 +163,7 @@ export class SpecReader {
     if (name === undefined || namespace === own) return name;
     const copy = `${namespace}-${name}`;
     const message = `${kind} ${namespace}/${name} is in another namespace than the converted policy: copy it to ${own}/${copy}`;
-    workspace.report(this.source, message, true);
+    workspace.reportClosed(this.source, message);
     return copy;
   }
 

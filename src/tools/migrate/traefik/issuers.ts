@@ -18,10 +18,9 @@ export function dependentIssuers(workspace: Workspace): readonly SourceObject[] 
 export function reportIssuers(workspace: Workspace): void {
   for (const issuer of dependentIssuers(workspace)) {
     const { name } = issuer.metadata;
-    workspace.report(
+    workspace.reportClosed(
       issuer.kind === 'ClusterIssuer' ? { ...issuer, metadata: { name } } : issuer,
       'has an HTTP-01 solver that Traefik serves, so its certificates stop renewing: when clients move, replace it with a gatewayHTTPRoute solver for the new Gateway',
-      true,
     );
   }
 }

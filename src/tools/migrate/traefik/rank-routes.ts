@@ -37,7 +37,7 @@ export function rankRoutes(
           ...refused.map((one) => `has the pattern ${one}, which Traefik refuses`),
         ];
         for (const message of ranking.differences) workspace.report(route, `${path} ${message}`);
-        for (const message of reasons) workspace.report(route, `${path} ${message}`, true);
+        for (const message of reasons) workspace.reportClosed(route, `${path} ${message}`);
         const result = { ...converted, rule: { ...converted.rule, matches: ranking.matches } };
         return reasons.length > 0 ? closedBy(result, route) : result;
       });

@@ -40,24 +40,22 @@ export function convertTermination(
     if (tls?.isPassthrough !== false) continue;
     if (tls.secretName) secrets.add(`${source.metadata.namespace}/${tls.secretName}`);
     else if (tls.resolver)
-      workspace.report(
+      workspace.reportClosed(
         gateway,
         `has no certificates from the resolver ${tls.resolver}: issue them with cert-manager, and add them to certificateRefs`,
-        true,
       );
   }
   for (const key of borrowedSecrets(routers, workspace))
     if (secrets.size < MAX_CERTIFICATES) secrets.add(key);
   if (secrets.size === 0) {
     secrets.add(`${own}/${name}`);
-    workspace.report(gateway, `has no certificate in the input: create the Secret ${own}/${name}`, true);
+    workspace.reportClosed(gateway, `has no certificate in the input: create the Secret ${own}/${name}`);
   }
   const omitted = [...secrets].slice(MAX_CERTIFICATES);
   if (omitted.length > 0)
-    workspace.report(
+    workspace.reportClosed(
       gateway,
       `has room for ${String(MAX_CERTIFICATES)} certificates: combine the names of ${omitted.join(', ')} with others`,
-      true,
     );
   const certificateRefs = [...secrets].slice(0, MAX_CERTIFICATES).map((key) => {
     const [namespace = '', secret = ''] = key.split('/');

@@ -57,10 +57,9 @@ export function convertIngressRoutes(
       const [setting] = serving.map((traefik) => excluding(source, traefik));
       if (setting === undefined || serving.some((traefik) => serves(traefik, source))) continue;
       workspace.used.add(describe(source));
-      workspace.report(
+      workspace.reportClosed(
         source,
         `is not served, because Traefik ignores it by --${setting}: delete it, or add the Traefik that serves it`,
-        true,
       );
     }
   }

@@ -89,10 +89,9 @@ export class GatewayBuilder {
       const unknown = router.entryPoints.filter((name) => !entryPoints.some((one) => one.name === name));
       for (const name of unknown) this.#reportUnlisted(router, name);
       if (unknown.length === 0 && !this.#placed.has(router))
-        workspace.report(
+        workspace.reportClosed(
           router.source,
           'is not served, because its kind or spec.tls does not fit its entry points: name others',
-          true,
         );
     }
     if (this.#listeners.length === 0) return;
@@ -116,7 +115,7 @@ export class GatewayBuilder {
   #reportUnlisted({ source }: Router, name: string): void {
     const withheld = this.#traefik?.entryPoints.find((one) => one.name === name)?.withheld;
     const rest = withheld ? `, which ${withheld}: ${remedyFor(name)}` : `: pass --entry-point ${name}=PORT`;
-    this.#workspace.report(source, `is not served on the entry point ${name}${rest}`, true);
+    this.#workspace.reportClosed(source, `is not served on the entry point ${name}${rest}`);
   }
 
   #addEntryPoint(entryPoint: EntryPoint): void {
@@ -165,7 +164,7 @@ export class GatewayBuilder {
   #refuse(routers: readonly Router[], reason: string): void {
     for (const router of routers) {
       this.#placed.add(router);
-      this.#workspace.report(router.source, `is not served ${reason}`, true);
+      this.#workspace.reportClosed(router.source, `is not served ${reason}`);
     }
   }
 
@@ -320,20 +319,16 @@ function reportPostgres({ source, path, backends, conversion }: Router, entryPoi
   const isLikely =
     /postgres/i.test(JSON.stringify([entryPoint.name, backends])) ||
     [entryPoint, ...(backends.backendRefs ?? [])].some(({ port }) => port === POSTGRES_PORT);
-  if (isLikely || usualSchemeOf(entryPoint) !== 'https')
-    conversion.workspace.report(
-      source,
-      `${path} serves only clients that start with TLS, unlike those of PostgreSQL: give them an entry point with HostSNI(\`*\`) and no spec.tls, or sslnegotiation=direct`,
-      isLikely,
-    );
+  const message = `${path} serves only clients that start with TLS, unlike those of PostgreSQL: give them an entry point with HostSNI(\`*\`) and no spec.tls, or sslnegotiation=direct`;
+  if (isLikely) conversion.workspace.reportClosed(source, message);
+  else if (usualSchemeOf(entryPoint) !== 'https') conversion.workspace.report(source, message);
 }
 
 /** A BackendTLSPolicy applies to every route of its port, and to all ports of a Service that is not in the input. */
 function reportEncrypted({ source, path, plainPorts, conversion: { workspace } }: Router): void {
   for (const { namespace, name } of plainPorts.filter((port) => isEncrypted(workspace, port)))
-    workspace.report(
+    workspace.reportClosed(
       source,
       `${path} gets TLS to Service ${namespace}/${name}, because another route needs it: add that Service to the input, and use separate ports`,
-      true,
     );
 }

@@ -72,7 +72,7 @@ export function convertHttpRouters(
         ? 'would take requests from a route with a higher priority: shorten the patterns of its host'
         : (sharingProblem(entry, entries) ?? queryProblem(entry, entries, convert));
       if (reason === undefined) return { source, hostname, converted: convert(entry, match) };
-      conversion.workspace.report(source, `${path} ${reason}`, true);
+      conversion.workspace.reportClosed(source, `${path} ${reason}`);
       return { source, hostname, converted: closedBy(convert(entry, match), source) };
     });
   });
@@ -174,34 +174,26 @@ function reportSharedHost(routers: readonly HttpRouter[], hostname: string): voi
     const fix = hasOwnAddress
       ? `pass --gateway-class trickster${isIngress ? ' to this run and to that for the Ingresses' : ''}`
       : 'convert the Ingresses to the same class';
-    if (hasOwnAddress || isIngress)
-      workspace.report(
-        source,
-        `shares ${hostname} with ${describe(own.source)}, whose new Gateway does not serve it: ${fix}`,
-        hasOwnAddress,
-      );
+    const message = `shares ${hostname} with ${describe(own.source)}, whose new Gateway does not serve it: ${fix}`;
+    if (hasOwnAddress) workspace.reportClosed(source, message);
+    else if (isIngress) workspace.report(source, message);
   }
 }
 
 function reportHidden(router: Router, hider: Router, host: string): void {
   if ((hider.source === router.source && hider.path === router.path) || hider.redirect) return;
   const { source, path, conversion } = router;
-  const isClosed = hider.conversion.blockers.size > 0;
-  const fix = isClosed ? ' and is closed: fix that first' : '';
-  conversion.workspace.report(
-    source,
-    `${path} loses requests on ${host} to ${titleOf(hider)}, which comes first${fix}`,
-    isClosed,
-  );
+  const message = `${path} loses requests on ${host} to ${titleOf(hider)}, which comes first`;
+  if (hider.conversion.blockers.size === 0) conversion.workspace.report(source, message);
+  else conversion.workspace.reportClosed(source, `${message} and is closed: fix that first`);
 }
 
 function reportOverlap({ router: higher, clients }: Entry, lower: Router, host: string): void {
   const { workspace } = lower.conversion;
   if (higher.foreign === 'restricted')
-    workspace.report(
+    workspace.reportClosed(
       higher.source,
       `may restrict requests that ${describe(lower.source)} would get on ${host}, so they are closed: add its converted rules to the new Gateway, and delete the closed ones`,
-      true,
     );
   else if (higher.foreign)
     workspace.report(
@@ -209,10 +201,9 @@ function reportOverlap({ router: higher, clients }: Entry, lower: Router, host: 
       `${lower.path} takes requests that Traefik sends to ${describe(higher.source)}`,
     );
   else if (clients)
-    workspace.report(
+    workspace.reportClosed(
       higher.source,
       `${higher.path}.match has a ClientIP, so other clients get 403 instead of ${titleOf(lower)}: join both in a policy with authentication.satisfy, or use two hostnames`,
-      true,
     );
   else if (higher.priority === lower.priority)
     workspace.report(

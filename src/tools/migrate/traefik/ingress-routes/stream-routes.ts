@@ -31,10 +31,9 @@ export function selectRouters(routers: readonly Router[]): ReadonlyMap<string, R
       const winner = selected.get(name) ?? unnamed ?? router;
       selected.set(name, winner);
       if (winner !== router)
-        conversion.workspace.report(
+        conversion.workspace.reportClosed(
           source,
           `${path} is not served for ${name}, because ${describe(winner.source)} comes first: delete one`,
-          true,
         );
     }
   }
@@ -82,10 +81,9 @@ export function addStreamRoute(
 ): void {
   const { workspace, target, blockers, policies } = conversion;
   if (blockers.size > 0) {
-    workspace.report(
+    workspace.reportClosed(
       source,
       `is not served on the listener ${sectionName} until its problems are fixed`,
-      true,
     );
     return;
   }

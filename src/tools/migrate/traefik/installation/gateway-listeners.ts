@@ -66,10 +66,9 @@ function asMiddleware(
   );
   if (priority !== undefined && priority <= 1) return [];
   if (priority !== undefined)
-    workspace.report(
+    workspace.reportClosed(
       workload,
       `${title} now precedes every route of a Gateway: remove it from the policies of those with a higher priority`,
-      true,
     );
   return [{ ...workload, spec: { redirectScheme: { scheme, port, permanent } } }];
 }

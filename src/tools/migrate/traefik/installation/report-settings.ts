@@ -161,10 +161,9 @@ function compareProxies({ traefik, prefix }: KnownEntryPoint, port: number, work
   ];
   const title = `--${prefix}`;
   if (changes.length > 0)
-    workspace.report(
+    workspace.reportClosed(
       workload,
       `${title} has other proxies in front than the gateway expects, so connections fail or redirects to HTTPS loop: ${describeAdvice(port, `{ ${changes.join(', ')} }`)}`,
-      true,
     );
   if (hasProxyProtocol)
     workspace.report(
