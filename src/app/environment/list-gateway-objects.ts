@@ -34,7 +34,7 @@ const ofTraefik = (...plurals: readonly string[]): readonly string[] =>
 const MIDDLEWARES = ofTraefik('middlewares');
 const INGRESS_ROUTES = ofTraefik('ingressroutes', 'ingressroutetcps', 'ingressrouteudps');
 
-/** Read only if the cluster has IngressRoutes. */
+/** Read only if the cluster may have a Traefik. */
 const OF_INGRESS_ROUTES = ofTraefik(
   'middlewaretcps',
   'serverstransports',
@@ -42,7 +42,7 @@ const OF_INGRESS_ROUTES = ofTraefik(
   'tlsstores',
   'traefikservices',
 );
-/** Required beside IngressRoutes, because an Ingress of Traefik may restrict a part of their hosts. */
+/** Required beside IngressRoutes, because an Ingress of Traefik may restrict a part of their hosts. Otherwise optional. */
 const INGRESSES = ['ingresses.networking.k8s.io', 'ingressclasses.networking.k8s.io'];
 
 /** Traefik's own settings, and the issuers whose challenges it may serve. */
@@ -66,6 +66,9 @@ const RESOURCES = [
   ...INGRESS_ROUTES,
 ];
 
+/** Traefik's routers depend on no policy of another implementation. */
+const OF_TRAEFIK = RESOURCES.filter((name) => /traefik|gateway\.networking|trickstercache/.test(name));
+
 export interface GatewayObjects {
   readonly items: readonly JsonObject[];
   readonly lacksKong: boolean;
@@ -75,34 +78,38 @@ export interface GatewayObjects {
 
 /**
  * The objects of a cluster that `migrate --gateways` reads. Rejects if a kind that may hold access policies of Gateways is
- * installed and may not be listed.
+ * installed and may not be listed. With the scope `traefik`, which is for a conversion of Ingresses, every kind is optional.
  */
 export async function listGatewayObjects(
   location: KubeConfigLocation,
-  only?: 'middlewares' | 'installations',
+  scope?: 'traefik',
 ): Promise<GatewayObjects> {
   const authentication = new KubeAuthentication(() => loadKubeConfig(location), systemClock);
   const client = new HttpKubeClient(authentication, `trickster-gateway/${productVersion()}`);
   try {
-    const lacksKong = !only && (await isKongAbsent(client));
+    const lacksKong = scope !== undefined || (await isKongAbsent(client));
     const forbidden: string[] = [];
-    if (only === 'installations')
-      return { items: await listBesideTraefik(client, forbidden), lacksKong, forbidden };
     const lists = await Promise.all([
-      ...(only ? [] : [list(client, 'v1', 'Namespace', 'namespaces'), listServices(client, lacksKong)]),
-      listResources(client, only ? MIDDLEWARES : RESOURCES, forbidden),
+      listCore(client, 'Namespace', scope !== undefined),
+      // Their ports tell which backends need TLS. Unless Kong is installed, they restrict nothing.
+      listCore(client, 'Service', lacksKong),
+      listResources(client, scope ? OF_TRAEFIK : RESOURCES, forbidden, scope ? OF_TRAEFIK : OPTIONAL),
     ]);
     const listed = lists.flat();
     const hasIngressRoutes = listed.some((one) => textAt(one, 'kind')?.startsWith('IngressRoute') === true);
-    const objects = [
-      ...listed,
-      ...(hasIngressRoutes
-        ? await listResources(client, [...OF_INGRESS_ROUTES, ...INGRESSES], forbidden)
-        : []),
-      ...(hasIngressRoutes || listed.some(isClassOfTraefik)
-        ? await listBesideTraefik(client, forbidden)
-        : []),
-    ];
+    const unlisted: string[] = [];
+    const ingresses = await listResources(client, INGRESSES, unlisted, hasIngressRoutes ? [] : INGRESSES);
+    const hasTraefik =
+      scope !== undefined || hasIngressRoutes || [...listed, ...ingresses].some(suggestsTraefik);
+    if (hasTraefik) forbidden.push(...unlisted);
+    const objects = hasTraefik
+      ? [
+          ...listed,
+          ...ingresses,
+          ...(await listResources(client, OF_INGRESS_ROUTES, forbidden)),
+          ...(await listBesideTraefik(client, forbidden)),
+        ]
+      : listed;
     const configMaps = await Promise.all(
       [...new Set(objects.flatMap(configMapPathsOf))].map((path) => ifFound(client.get(path))),
     );
@@ -116,8 +123,15 @@ export async function listGatewayObjects(
   }
 }
 
-function isClassOfTraefik(object: JsonObject): boolean {
-  return textAt(object, 'spec', 'controllerName')?.includes('traefik') === true;
+/** Whether an object has Traefik's name in its controller, class, labels or API group. */
+function suggestsTraefik(object: JsonObject): boolean {
+  return [
+    textAt(object, 'spec', 'controllerName'),
+    textAt(object, 'spec', 'controller'),
+    textAt(object, 'metadata', 'annotations', 'kubernetes.io/ingress.class'),
+    textAt(object, 'metadata', 'labels', 'app.kubernetes.io/name'),
+    textAt(object, 'apiVersion'),
+  ].some((text) => text?.includes('traefik'));
 }
 
 /** The issuers, and the workloads that may be Traefik with the ConfigMaps that they mount, as far as those may be read. */
@@ -141,12 +155,15 @@ async function listBesideTraefik(client: KubeClient, forbidden: string[]): Promi
   return [...objects, ...configMaps.filter(isJsonObject)];
 }
 
-/** Their ports tell which backends need TLS. Unless Kong is installed, they restrict nothing, so a user may lack the permission. */
-async function listServices(client: KubeClient, lacksKong: boolean): Promise<readonly JsonObject[]> {
+async function listCore(
+  client: KubeClient,
+  kind: string,
+  isOptional: boolean,
+): Promise<readonly JsonObject[]> {
   try {
-    return await list(client, 'v1', 'Service', 'services');
+    return await list(client, 'v1', kind, `${kind.toLowerCase()}s`);
   } catch (error) {
-    if (isStatus(error, 403) && lacksKong) return [];
+    if (isStatus(error, 403) && isOptional) return [];
     throw error;
   }
 }
@@ -155,10 +172,11 @@ async function listResources(
   client: KubeClient,
   all: readonly string[],
   forbidden: string[],
+  optional: readonly string[] = OPTIONAL,
 ): Promise<readonly JsonObject[]> {
   const groups = Map.groupBy(all, (resource) => resource.slice(resource.indexOf('.') + 1));
   const lists = await Promise.all(
-    [...groups].map(([group, resources]) => listGroup(client, group, resources, forbidden)),
+    [...groups].map(([group, resources]) => listGroup(client, group, resources, { forbidden, optional })),
   );
   return lists.flat();
 }
@@ -168,7 +186,7 @@ async function listGroup(
   client: KubeClient,
   group: string,
   wanted: readonly string[],
-  forbidden: string[],
+  { forbidden, optional }: { readonly forbidden: string[]; readonly optional: readonly string[] },
 ): Promise<readonly JsonObject[]> {
   const missing = new Set(wanted);
   const objects: (readonly JsonObject[])[] = [];
@@ -180,7 +198,7 @@ async function listGroup(
       if (!missing.delete(name)) continue;
       const items = await list(client, version, textAt(resource, 'kind') ?? '', plural).catch(
         (error: unknown) => {
-          if (!isStatus(error, 403) || !OPTIONAL.includes(name)) throw error;
+          if (!isStatus(error, 403) || !optional.includes(name)) throw error;
           forbidden.push(name);
           return [];
         },

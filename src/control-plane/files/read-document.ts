@@ -174,7 +174,7 @@ function readValue(
 }
 
 /** Returns the items of a List, or of a typed list from the API (`HTTPRouteList`), whose items omit their kind. */
-function itemsOf({ kind, apiVersion, items: given }: RawObject): readonly unknown[] | undefined {
+export function itemsOf({ kind, apiVersion, items: given }: RawObject): readonly unknown[] | undefined {
   if (!Array.isArray(given) || typeof kind !== 'string' || !kind.endsWith('List')) return undefined;
   const items: readonly unknown[] = given;
   if (kind === 'List') return items;
@@ -307,7 +307,7 @@ function withEncodedStrings({ stringData, ...secret }: RawObject) {
 }
 
 /** The identity that the object declares, as far as it is present. */
-function namesOf(raw: RawObject) {
+export function namesOf(raw: RawObject) {
   const metadata = isRecord(raw['metadata']) ? raw['metadata'] : {};
   const { name, namespace } = metadata;
   return {

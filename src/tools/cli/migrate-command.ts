@@ -16,6 +16,7 @@ import { omittedObjects } from '../../control-plane/files/omitted-objects.js';
 import type { Finding } from '../../control-plane/ingress/migrate/finding.js';
 import {
   type Migration,
+  type MigrationSettings,
   migrateIngresses,
   type PlainObject,
 } from '../../control-plane/ingress/migrate/migrate-ingresses.js';
@@ -28,29 +29,27 @@ import { ROUTE_KINDS } from '../migrate/attachments.js';
 import { describe, type SourceObject } from '../migrate/conversion.js';
 import { convertForeignIngresses } from '../migrate/foreign-ingresses.js';
 import { withForeignClasses } from '../migrate/ingress-annotations.js';
-import { MIDDLEWARES } from '../migrate/traefik/router-annotations.js';
 import { findConvertedFaults } from './converted-faults.js';
 import { EXIT } from './exit-codes.js';
 import {
+  type ConvertedGateways,
   convertGateways,
   type GatewayFlags,
-  type GatewayInput,
   conversionSettings,
-  describeBesideIngresses,
   describeFinding,
-  describeLostDefaults,
   omittedRoutes,
   readClusterGateways,
   sourcesOf,
 } from './migrate-gateways-command.js';
 import { readMigrationFiles } from './migrate-input.js';
 import { describeFindings, describeReadiness, summarize } from './migrate-report.js';
+import { assessRouters, readTraefik, withoutRouters } from './migrate-traefik-ingresses.js';
 import { readinessTable } from './readiness-table.js';
 
 export interface MigrateOptions extends GatewayFlags {
   readonly config?: string;
   readonly kubeconfig?: string;
-  /** Convert the Gateways and routes of another implementation instead of Ingresses. */
+  /** Convert the Gateways and routes of another implementation, and Traefik's Ingresses and IngressRoutes. */
   readonly gateways?: boolean;
   readonly gatewayClass: string;
   /** Only say how ready everything is. */
@@ -87,7 +86,10 @@ export async function migrateCommand(
   const { options: loaded } = loadOptions(options.config);
   const files = paths.length === 0 ? undefined : readMigrationFiles(paths, options.standardInput);
   if (options.gateways ?? (files !== undefined && hasOnlyGateways(files) && options.report !== true))
-    return fromGateways(files ?? (await readClusterGateways(options.kubeconfig)), loaded, options);
+    return printGateways(
+      convertGateways(files ?? (await readClusterGateways(options.kubeconfig)), loaded, options),
+      options,
+    );
   return fromIngresses(files, loaded, options);
 }
 
@@ -111,22 +113,20 @@ async function fromIngresses(
     knowsSecrets,
     exitCode,
   } = files ? fromFiles(files) : await fromCluster(options, loaded.kubernetes.ingress);
-  const libraries = createLibraries(Date.now);
   const cluster = withForeignClasses(input);
   const ingress = settingsFor(loaded, cluster, options.class, input);
-  const sources = files ? sourcesOf(files) : await readMiddlewares(input, options.kubeconfig);
-  const plain = migrateIngresses(cluster, {
-    ingress,
-    allowsExternalNames: loaded.kubernetes.allowsExternalNames,
-    hasFallbackCertificate: loaded.kubernetes.ingress.hasFallbackCertificate,
-    controllerName: loaded.kubernetes.controllerName,
-    regexProblem: (pattern) => libraries.regexProblem(pattern),
-    certificateNames: (key, secret) => certificateNamesOf(key, secret, libraries),
-    geoDatabases: configuredNames(loaded).geoDatabases,
-    gatewayClass: options.gatewayClass,
-    gatewayNamespace: options.gatewayNamespace,
-    knowsSecrets,
-  });
+  const settings = { ...migrationSettings(loaded, options), ingress, knowsSecrets };
+  const all = migrateIngresses(cluster, settings);
+  const { sources, routers, describeUnapplied } = await readTraefik(
+    all,
+    { cluster: input, files },
+    loaded,
+    options,
+  );
+  if (routers && !routers.migration) return printGateways(routers, options);
+  const plain = routers?.migration
+    ? migrateIngresses(withoutRouters(cluster, routers.migration), settings)
+    : all;
   const converted = convertForeignIngresses(
     plain,
     input,
@@ -136,12 +136,8 @@ async function fromIngresses(
       gatewayNamespace: options.gatewayNamespace,
     }),
   );
-  const ofTraefik = converted.hasTraefik ? await describeTraefik(files, input, loaded, options) : '';
-  const defaults = `${ofTraefik}${converted.hasOtherController ? NOT_READ : ''}`;
-  const read = [
-    ...[...problems, ...hintsFor(sources, input)].map((problem) => `${problem}\n`),
-    ...(files ? omittedRoutes(files) : []).map(describeFinding),
-  ].join('');
+  // The report on Traefik's routers already has the problems of the files.
+  const read = routers && files ? '' : describeInput(problems, routers ? [] : sources, input, files);
   if (options.report === true) {
     const { events } = translateSnapshot(servingControllers(loaded, [...ingress.controllers]), cluster);
     return {
@@ -150,13 +146,70 @@ async function fromIngresses(
       exitCode,
     };
   }
+  const defaults = describeDefaults(converted, describeUnapplied);
   const migration = withFaults(converted, input, loaded);
-  if (options.check === true)
-    return { text: `${describeReadiness(migration)}${defaults && `\n${defaults}`}`, report: read, exitCode };
+  const { text, report } = printIngresses({ migration, all, routers, defaults }, options);
+  return { text, report: read + report, exitCode };
+}
+
+function migrationSettings(
+  loaded: Options,
+  options: MigrateOptions,
+): Omit<MigrationSettings, 'ingress' | 'knowsSecrets'> {
+  const libraries = createLibraries(Date.now);
   return {
-    text: print(migration.objects, options.output),
-    report: `${read}${describeFindings(migration)}${defaults}${summarize(migration)}`,
-    exitCode,
+    allowsExternalNames: loaded.kubernetes.allowsExternalNames,
+    hasFallbackCertificate: loaded.kubernetes.ingress.hasFallbackCertificate,
+    controllerName: loaded.kubernetes.controllerName,
+    regexProblem: (pattern) => libraries.regexProblem(pattern),
+    certificateNames: (key, secret) => certificateNamesOf(key, secret, libraries),
+    geoDatabases: configuredNames(loaded).geoDatabases,
+    gatewayClass: options.gatewayClass,
+    gatewayNamespace: options.gatewayNamespace,
+  };
+}
+
+function describeInput(
+  problems: readonly string[],
+  sources: readonly SourceObject[],
+  cluster: ClusterSnapshot,
+  files: FilesState | undefined,
+): string {
+  return [
+    ...[...problems, ...hintsFor(sources, cluster)].map((problem) => `${problem}\n`),
+    ...(files ? omittedRoutes(files) : []).map(describeFinding),
+  ].join('');
+}
+
+function describeDefaults(
+  { hasTraefik, hasOtherController }: ReturnType<typeof convertForeignIngresses>,
+  ofTraefik: () => string,
+): string {
+  return `${hasTraefik ? ofTraefik() : ''}${hasOtherController ? NOT_READ : ''}`;
+}
+
+interface ConvertedIngresses {
+  /** The Ingresses that are not among Traefik's `routers`. */
+  readonly migration: Migration;
+  readonly all: Migration;
+  readonly routers: ConvertedGateways | undefined;
+  readonly defaults: string;
+}
+
+function printIngresses(
+  { migration, all, routers, defaults }: ConvertedIngresses,
+  options: MigrateOptions,
+): Omit<MigrateOutput, 'exitCode'> {
+  const { objects = [], report = '', migration: ofTraefik } = routers ?? {};
+  if (options.check === true) {
+    const served = [...migration.served, ...(ofTraefik ? assessRouters(all, ofTraefik) : [])];
+    const notes = defaults + report;
+    return { text: `${describeReadiness({ ...migration, served })}${notes && `\n${notes}`}`, report: '' };
+  }
+  const summary = routers && migration.served.length === 0 ? '' : summarize(migration);
+  return {
+    text: print([...migration.objects, ...objects], options.output),
+    report: `${describeFindings(migration)}${defaults}${summary}${report}`,
   };
 }
 
@@ -166,26 +219,6 @@ function hintsFor(sources: readonly SourceObject[], cluster: ClusterSnapshot): r
   );
   if (hasOwnKinds || (sources.length > 0 && cluster.Gateway.size > 0)) return [GATEWAYS_HINT];
   return cluster.Gateway.size > 0 || ROUTE_KINDS.some((kind) => cluster[kind].size > 0) ? [ROUTES_HINT] : [];
-}
-
-async function readMiddlewares(
-  { Ingress }: ClusterSnapshot,
-  kubeconfig: string | undefined,
-): Promise<readonly SourceObject[]> {
-  const isNeeded = [...Ingress.values()].some(({ metadata }) => MIDDLEWARES in (metadata.annotations ?? {}));
-  return isNeeded ? sourcesOf(await readClusterGateways(kubeconfig, 'middlewares')) : [];
-}
-
-/** The classes and Services were read with the Ingresses. */
-async function describeTraefik(
-  files: FilesState | undefined,
-  { IngressClass, Service }: ClusterSnapshot,
-  loaded: Options,
-  options: MigrateOptions,
-): Promise<string> {
-  const state = files ?? (await readClusterGateways(options.kubeconfig, 'installations'));
-  const input = { ...state, cluster: { ...state.cluster, IngressClass, Service } };
-  return describeBesideIngresses(input, loaded, options) + describeLostDefaults('Traefik');
 }
 
 /** Adds what the gateway would refuse in the routes and policies of each Ingress that is not known to be closed. */
@@ -223,8 +256,10 @@ function isSummary({ check, report }: MigrateOptions): boolean {
   return check === true || report === true;
 }
 
-function fromGateways(state: GatewayInput, loaded: Options, options: MigrateOptions): MigrateOutput {
-  const { objects, report, exitCode } = convertGateways(state, loaded, options);
+function printGateways(
+  { objects, report, exitCode }: ConvertedGateways,
+  options: MigrateOptions,
+): MigrateOutput {
   return isSummary(options)
     ? { text: report, report: '', exitCode }
     : { text: print(objects, options.output), report, exitCode };

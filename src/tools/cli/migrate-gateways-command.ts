@@ -23,8 +23,10 @@ import {
   ASSUMED_OF_ENTRY_POINTS,
   ASSUMED_OF_INGRESS_ROUTES,
   type Implementation,
+  LOST_BY_GATEWAYS,
   LOST_DEFAULTS,
   LOST_DEFAULTS_OF_INGRESS_ROUTES,
+  LOST_WITHOUT_ROUTERS,
 } from '../migrate/source-gateway.js';
 import { mayChangeTraefik } from '../migrate/traefik/installation/overlays.js';
 import { findConvertedFaults } from './converted-faults.js';
@@ -52,6 +54,8 @@ export interface ConvertedGateways {
   readonly objects: readonly Fields[];
   readonly report: string;
   readonly exitCode: number;
+  /** Undefined if the input prevents the conversion. */
+  readonly migration?: GatewayMigration;
 }
 
 const DEDICATED_CLASS = 'trickster-dedicated';
@@ -61,14 +65,14 @@ const LOSES_POLICY = 'a route could lose an access policy';
 
 export async function readClusterGateways(
   kubeconfig: string | undefined,
-  kinds?: 'middlewares' | 'installations',
+  scope?: 'traefik',
 ): Promise<GatewayInput> {
   const { listGatewayObjects } = await loadClientOf(
     () => import('../../app/environment/list-gateway-objects.js'),
   );
   const { items, lacksKong, forbidden } = await listGatewayObjects(
     kubeconfig === undefined ? {} : { kubeconfig },
-    kinds,
+    scope,
   );
   const state = readMigrationFiles(
     [STANDARD_INPUT],
@@ -91,7 +95,7 @@ export function conversionSettings(
     gatewayClass,
     fromClass: flags.class,
     gatewayNamespace: flags.gatewayNamespace,
-    forbidden: input?.forbidden ?? [],
+    ...permissionsOf(input?.forbidden),
     related: input ? keptObjectsOf(input).filter(({ apiVersion }) => !isConvertedGroup(apiVersion)) : [],
     overlays: [...(input?.files ?? [])].flatMap(([file, { foreign }]) =>
       foreign.some(({ raw }) => raw && mayChangeTraefik(raw)) ? file : [],
@@ -110,10 +114,20 @@ export function conversionSettings(
   };
 }
 
+/** `forbidden` is undefined for files. */
+function permissionsOf(
+  forbidden?: readonly string[],
+): Pick<ConversionSettings, 'forbidden' | 'hasAllWorkloads'> {
+  return {
+    forbidden: forbidden ?? [],
+    hasAllWorkloads: forbidden?.every((kind) => !kind.endsWith('.apps')) ?? false,
+  };
+}
+
 export function describeLostDefaults(
   implementation: Implementation,
   messages = [
-    ...(implementation === 'Traefik' ? ASSUMED_OF_ENTRY_POINTS : []),
+    ...(implementation === 'Traefik' ? [...ASSUMED_OF_ENTRY_POINTS, LOST_WITHOUT_ROUTERS] : []),
     ...LOST_DEFAULTS[implementation],
   ],
 ): string {
@@ -141,10 +155,12 @@ export function omittedRoutes({ files }: FilesState): readonly ConversionFinding
     }));
 }
 
+/** `ingressKeys` restricts the conversion as in `migrateGateways`. */
 export function convertGateways(
   state: GatewayInput,
   options: Options,
   flags: GatewayFlags,
+  ingressKeys?: ReadonlySet<string>,
 ): ConvertedGateways {
   const sources = sourcesOf(state);
   const isUnclear = [...state.files.values()].some(({ unclear }) => unclear);
@@ -158,8 +174,14 @@ export function convertGateways(
       .filter(([, [first, ...others]]) => others.some(({ spec }) => !isDeepStrictEqual(spec, first?.spec)))
       .map(([name]) => `${name} is defined twice: pass the files of one cluster`),
   ];
+  const convert = (): GatewayMigration =>
+    migrateGateways(state.cluster, sources, conversionSettings(options, flags, state), ingressKeys);
+  // The problems of the input do not stop a conversion of Ingresses that needs none of Traefik's settings.
+  const ofIngresses = ingressKeys && convert();
+  if (ofIngresses?.routerSources.size === 0)
+    return { objects: [], report: '', exitCode: EXIT.fine, migration: ofIngresses };
   if (problems.length > 0) return failure(problems, isUnclear ? LOSES_POLICY : causeOf(blocking));
-  const migration = migrateGateways(state.cluster, sources, conversionSettings(options, flags, state));
+  const migration = ofIngresses ?? convert();
   if (migration.problems.length > 0) return failure(migration.problems, 'the result would be invalid');
   const faults = findConvertedFaults(migration.objects, state.cluster, options).map(
     ({ object, message }) => ({
@@ -175,25 +197,29 @@ export function convertGateways(
     describeDefaultsOfTraefik(migration),
     ...[...omitted, ...notesOf(state)].map((problem) => `${formatProblem(problem)}\n`),
     ...describeUnread(state),
+    ingressKeys ? '' : describeOtherIngresses(state, migration),
     ...findings.map(describeFinding),
-    ...migration.implementations.map((one) => (one === 'Traefik' ? '' : describeLostDefaults(one))),
+    ...migration.implementations.map((one) =>
+      one === 'Traefik' || ingressKeys ? '' : describeLostDefaults(one),
+    ),
     summarize({ ...migration, findings }),
   ].join('');
-  return { objects: migration.objects, report, exitCode: EXIT.fine };
+  return { objects: migration.objects, report, exitCode: EXIT.fine, migration: { ...migration, findings } };
 }
 
 function describeDefaultsOfTraefik({
   assumesEntryPoints,
-  ingressRoutes,
+  routerSources,
   implementations,
 }: GatewayMigration): string {
-  const hasIngressRoutes = ingressRoutes > 0;
-  if (!hasIngressRoutes && !implementations.includes('Traefik')) return '';
-  const assumed = [...ASSUMED_OF_ENTRY_POINTS, ...(hasIngressRoutes ? ASSUMED_OF_INGRESS_ROUTES : [])];
+  const hasRouters = routerSources.size > 0;
+  if (!hasRouters && !implementations.includes('Traefik')) return '';
+  const assumed = [...ASSUMED_OF_ENTRY_POINTS, ...(hasRouters ? ASSUMED_OF_INGRESS_ROUTES : [])];
   return describeLostDefaults('Traefik', [
     ...(assumesEntryPoints ? assumed : []),
+    ...(implementations.includes('Traefik') ? [LOST_BY_GATEWAYS] : []),
     ...LOST_DEFAULTS.Traefik,
-    ...(hasIngressRoutes ? LOST_DEFAULTS_OF_INGRESS_ROUTES : []),
+    ...(hasRouters ? LOST_DEFAULTS_OF_INGRESS_ROUTES : []),
   ]);
 }
 
@@ -202,17 +228,20 @@ function notesOf({ problems }: FilesState): readonly FileProblem[] {
   return problems.filter(({ severity }) => severity === 'note');
 }
 
-function describeUnread({ forbidden = [], cluster: { Ingress } }: GatewayInput): readonly string[] {
-  return [
-    // The first line of the report names the workloads.
-    ...forbidden
-      .filter((kind) => !kind.endsWith('.apps'))
-      .map(
-        (kind) =>
-          `NOT READ  ${kind}: get the permission to list them, as they may ${kind.endsWith('.cert-manager.io') ? 'depend on Traefik' : 'restrict access'}\n`,
-      ),
-    ...(Ingress.size > 0 ? ['The Ingresses are left out: they are converted without --gateways\n'] : []),
-  ];
+function describeUnread({ forbidden = [] }: GatewayInput): readonly string[] {
+  // The first line of the report names the workloads.
+  return forbidden
+    .filter((kind) => !kind.endsWith('.apps'))
+    .map(
+      (kind) =>
+        `NOT READ  ${kind}: get the permission to list them, as they may ${kind.endsWith('.cert-manager.io') ? 'depend on Traefik' : 'restrict access'}\n`,
+    );
+}
+
+function describeOtherIngresses({ cluster }: GatewayInput, { routerSources }: GatewayMigration): string {
+  return [...cluster.Ingress.values()].some((one) => !routerSources.has(describe(one)))
+    ? 'The Ingresses of other controllers or classes are left out: they are converted without --gateways\n'
+    : '';
 }
 
 /** A broader route or listener would take the requests of one that is left out, without its access policies. */
@@ -270,13 +299,13 @@ export function describeFinding({ object, message, isClosed }: ConversionFinding
   return `${isClosed ? 'CLOSED ' : 'DIFFERS'}  ${object}: ${message}\n`;
 }
 
-function summarize({ objects, findings, gateways, routes, ingressRoutes }: GatewayMigration): string {
+function summarize({ objects, findings, gateways, routes, routerSources }: GatewayMigration): string {
   const kinds = [...Map.groupBy(objects, ({ kind }) => String(kind))].map(
     ([kind, { length }]) => `${String(length)} ${kind}`,
   );
   const closed = findings.filter(({ isClosed }) => isClosed).length;
   const parts = [
-    `${count(gateways, 'Gateway')} and ${count(routes + ingressRoutes, 'route')} became ${kinds.length > 0 ? kinds.join(', ') : 'nothing'}`,
+    `${count(gateways, 'Gateway')} and ${count(routes + routerSources.size, 'route')} became ${kinds.length > 0 ? kinds.join(', ') : 'nothing'}`,
     ...(closed > 0 ? [`${count(closed, 'problem')} (CLOSED) to fix before all requests are served`] : []),
     ...(findings.length > closed ? [count(findings.length - closed, 'difference')] : []),
   ];

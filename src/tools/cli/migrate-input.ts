@@ -12,9 +12,15 @@ import type { FileProblem } from '../../control-plane/files/file-problem.js';
 import type { FilesState } from '../../control-plane/files/files-state.js';
 import { NO_OBJECT, type RawObject } from '../../control-plane/files/identify.js';
 import { parseDocuments } from '../../control-plane/files/parse-document.js';
-import { type DocumentReading, readDocument } from '../../control-plane/files/read-document.js';
+import {
+  type DocumentReading,
+  itemsOf,
+  namesOf,
+  readDocument,
+} from '../../control-plane/files/read-document.js';
 import { readFiles } from '../../control-plane/files/read-files.js';
 import { isTemplate, TEMPLATE } from '../../control-plane/files/templates.js';
+import { isRecord } from '../../shared/util/is-record.js';
 import { mayChangeTraefik } from '../migrate/traefik/installation/overlays.js';
 
 type Problem = DocumentReading['problems'][number];
@@ -47,6 +53,7 @@ function readSkipping(text: string): DocumentReading {
   );
   return {
     ...reading,
+    foreign: [...reading.foreign, ...ingressDocuments(reading, text)],
     unclear: reading.unclear && !isUnrelated,
     problems: [
       ...reading.problems.map((problem) => (skipped.includes(problem) ? marked(problem) : problem)),
@@ -54,6 +61,15 @@ function readSkipping(text: string): DocumentReading {
       ...syntaxErrorOfIgnored(reading, text).flatMap((problem) => noteOn(problem, text)),
     ],
   };
+}
+
+/** Traefik ranks a rule without a path below one with `/`, and the snapshot's default would hide that difference. */
+function ingressDocuments({ objects }: DocumentReading, text: string): DocumentReading['foreign'] {
+  if (!objects.some(({ object }) => object.kind === 'Ingress')) return [];
+  return parseDocuments(text)
+    .flatMap(({ value }) => (isRecord(value) ? (itemsOf(value) ?? [value]) : []))
+    .filter(isRecord)
+    .flatMap((raw) => (raw['kind'] === 'Ingress' ? { ...namesOf(raw), kind: 'Ingress', line: 1, raw } : []));
 }
 
 /** Traefik's own settings, what may change them, and the issuers whose challenges it may serve. */

@@ -292,7 +292,7 @@ function addMigrate(program: Command, exit: Exit): void {
     .argument('[paths...]', `${PATHS}; by default, the Ingresses of the cluster`)
     .option(
       '--gateways',
-      'convert the Gateways, routes, IngressRoutes and policies of another implementation instead of Ingresses',
+      'convert the Gateways, routes and policies of another implementation, and the Ingresses and IngressRoutes of Traefik',
     )
     .option('--check', 'only print a summary of how many Ingresses convert unchanged')
     .option(

@@ -43,13 +43,15 @@ export interface ConversionSettings {
   readonly gatewayClass: string;
   /** Only Gateways of this class are converted. */
   readonly fromClass?: string | undefined;
-  /** The namespace of the Gateways for Traefik's IngressRoutes. */
+  /** The namespace of the Gateways for Traefik's Ingresses and IngressRoutes. */
   readonly gatewayNamespace: string;
   /** The ports of Traefik's entry points, as far as the user has described them. */
   readonly entryPoints: ReadonlyMap<string, number>;
   /** The kinds of the cluster that may not be listed, as `plural.group`. */
   readonly forbidden: readonly string[];
-  /** The workloads and the issuers of cert-manager in the input, which are read but not converted. */
+  /** Whether the input has all Deployments and DaemonSets of a cluster. */
+  readonly hasAllWorkloads: boolean;
+  /** The workloads, the issuers of cert-manager and the Ingresses of the input, as their documents state them. */
   readonly related: readonly SourceObject[];
   /** The files with patches or Helm values that may change Traefik's workload. */
   readonly overlays: readonly string[];
@@ -80,10 +82,15 @@ export class Workspace {
   readonly unread = new Set<string>();
   /** Whether some routes are converted without the settings of their Traefik. */
   assumesEntryPoints = false;
+  /** The Ingress or IngressRoute of each HTTPRoute that replaces one, both as `Kind namespace/name`. */
+  readonly sourceByRouteName = new Map<string, string>();
+  /** The routes that a Middleware of an entry point closes. All objects are `Kind namespace/name`. */
+  readonly closedByEntryPoints: { middleware: string; entryPoint: string; route: string }[] = [];
   readonly cluster: ClusterSnapshot;
   readonly settings: ConversionSettings;
   readonly sources: readonly SourceObject[];
   readonly #sources: ReadonlyMap<string, SourceObject>;
+  readonly #reservedNames = new Set<string>();
 
   constructor(cluster: ClusterSnapshot, sources: readonly SourceObject[], settings: ConversionSettings) {
     this.cluster = cluster;
@@ -97,6 +104,15 @@ export class Workspace {
   /** A workspace with the same input, for a conversion whose output may be discarded. */
   trial(): Workspace {
     return new Workspace(this.cluster, this.sources, this.settings);
+  }
+
+  /** Drops the objects and findings so far. Their names stay taken, so later objects are named as if they were kept. */
+  discardOutput(): void {
+    for (const name of this.objects.keys()) this.#reservedNames.add(name);
+    this.objects.clear();
+    this.findings.clear();
+    this.unread.clear();
+    this.closedByEntryPoints.length = 0;
   }
 
   find(group: string, kind: string, namespace: string, name: string): SourceObject | undefined {
@@ -130,7 +146,8 @@ export class Workspace {
   freeName(kind: string, namespace: string, wanted: string): string {
     const base = shortened(wanted, 240);
     let name = base;
-    for (let number = 2; this.objects.has(`${kind} ${namespace}/${name}`); number++)
+    const isTaken = (id: string): boolean => this.objects.has(id) || this.#reservedNames.has(id);
+    for (let number = 2; isTaken(`${kind} ${namespace}/${name}`); number++)
       name = `${base}-${String(number)}`;
     return name;
   }
@@ -192,12 +209,22 @@ export class Conversion {
   /** The objects that could not be converted, and without which the rule must not be served. */
   readonly blockers = new Set<KubernetesObject>();
   requestTimeout: string | undefined;
+  /** For a listener, the entry point of Traefik whose Middlewares it has. */
+  entryPoint: string | undefined;
   readonly workspace: Workspace;
   readonly target: Target;
 
   constructor(workspace: Workspace, target: Target) {
     this.workspace = workspace;
     this.target = target;
+  }
+
+  /** Returns a copy with the same policies and blockers, which can be closed without closing this conversion. */
+  fork(moreBlockers: Iterable<KubernetesObject> = []): Conversion {
+    const copy = new Conversion(this.workspace, this.target);
+    for (const policy of this.policies) copy.addPolicy(policy);
+    for (const blocker of [...this.blockers, ...moreBlockers]) copy.blockers.add(blocker);
+    return copy;
   }
 
   addPolicy(part: Fields): void {
@@ -250,6 +277,13 @@ export function compact(fields: Fields): Fields {
     Array.isArray(value) ? value.map(clean) : isRecord(value) ? compact(value) : value;
   return Object.fromEntries(
     Object.entries(fields).flatMap(([key, value]) => (value === undefined ? [] : [[key, clean(value)]])),
+  );
+}
+
+export function valueAt(value: unknown, path: readonly (string | number)[]): unknown {
+  return path.reduce<unknown>(
+    (parent, key) => (typeof parent === 'object' && parent !== null ? Reflect.get(parent, key) : undefined),
+    value,
   );
 }
 

@@ -313,10 +313,21 @@ function applyFilters(
     rewrite: {},
     detectionProblem: (wanted) => detectionProblem(wanted, conversion.workspace, listener),
   };
-  for (const middleware of [...(listener.middlewares ?? []), ...middlewares])
+  const apply = (middleware: SourceObject): void => {
     SpecReader.read(middleware, conversion, (spec) => {
       convertMiddleware(spec, context);
     });
+  };
+  const earlier = conversion.blockers.size;
+  for (const middleware of listener.middlewares ?? []) apply(middleware);
+  const { entryPoint = '' } = listener.conversion;
+  for (const blocker of [...conversion.blockers].slice(earlier))
+    conversion.workspace.closedByEntryPoints.push({
+      middleware: describe(blocker),
+      entryPoint,
+      route: describe(location.route),
+    });
+  for (const middleware of middlewares) apply(middleware);
   for (const filter of rule.filters ?? []) applyFilter(filter, context, location);
   return context;
 }

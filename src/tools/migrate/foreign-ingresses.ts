@@ -98,7 +98,7 @@ export function convertForeignIngresses(
     },
   );
   const ofTraefik = drafts.filter(({ source }) => source === TRAEFIK);
-  compareWithOtherRouters(ofTraefik, cluster, sources);
+  compareWithOtherRouters(ofTraefik, workspace);
   rank(ofTraefik, settings.sharesHosts);
   const replaced = new Map(
     drafts.flatMap(({ routes }) =>
@@ -286,17 +286,12 @@ function hasRewrite({ rule: { filters } }: ConvertedRule): boolean {
 }
 
 /** The Gateway of a class lacks the other routers of the same Traefik, so its rules get their requests. */
-function compareWithOtherRouters(
-  drafts: readonly Draft[],
-  cluster: ClusterSnapshot,
-  sources: readonly SourceObject[],
-): void {
+function compareWithOtherRouters(drafts: readonly Draft[], workspace: Workspace): void {
+  const ingressRoutes = workspace.sources.filter(({ kind }) => kind === 'IngressRoute');
   for (const members of Map.groupBy(drafts, ({ served }) => served.className).values()) {
-    const others = otherRouters(
-      cluster,
-      sources,
-      new Set(members.map(({ served }) => keyOf(served.ingress))),
-    );
+    const converted = new Set(members.map(({ served }) => keyOf(served.ingress)));
+    const ingresses = [...workspace.cluster.Ingress.values()].filter((one) => !converted.has(keyOf(one)));
+    const others = otherRouters([...ingresses, ...ingressRoutes], workspace);
     for (const draft of members) reportLostRouters(draft, others);
   }
 }

@@ -17,6 +17,7 @@ import {
   TRAEFIK_PREFIX,
 } from '../../control-plane/apis/ingress/foreign-annotations.js';
 import { classNameOf, type Ingress, serviceNamesOf } from '../../control-plane/apis/ingress/ingress.js';
+import { keyOf, type KubernetesObject } from '../../control-plane/apis/meta.js';
 import {
   IGNORE_POLICIES,
   ignoredPoliciesOf,
@@ -36,6 +37,7 @@ import {
 import type { Finding } from '../../control-plane/ingress/migrate/finding.js';
 import type { MigratedIngress } from '../../control-plane/ingress/migrate/migrate-ingresses.js';
 import { NGINX_CONTROLLER } from '../../control-plane/ingress/settings.js';
+import { type Conversion, POLICY_GROUP } from './conversion.js';
 
 /**
  * - `own`, `nginx`: this gateway and ingress-nginx, which ignore the annotations of other controllers
@@ -45,6 +47,8 @@ import { NGINX_CONTROLLER } from '../../control-plane/ingress/settings.js';
  */
 export type IngressSource = IngressController | 'own' | 'nginx' | 'unknown' | 'likely-nginx' | 'missing';
 
+type AssessedIngress = Pick<MigratedIngress, 'ingress' | 'className' | 'supportsNginx' | 'isProtected'>;
+
 export function isNginx(source: IngressSource): boolean {
   return source === 'nginx' || source === 'likely-nginx';
 }
@@ -52,6 +56,7 @@ export function isNginx(source: IngressSource): boolean {
 /** The annotations that the gateway reads itself, and those of certificate issuers. */
 const READ =
   /^(?:trickstercache\.org|nginx\.ingress\.kubernetes\.io|(?:\w+\.)?cert-manager\.io|certmanager\.k8s\.io)\/|^kubernetes\.io\/ingress\.class$/;
+const ISSUER = /^cert-manager\.io\/(?:cluster-)?issuer$|^kubernetes\.io\/tls-acme$/;
 const ALB_SCHEME = 'alb.ingress.kubernetes.io/scheme';
 
 export function sourceOfClass(
@@ -85,6 +90,20 @@ export function withForeignClasses(cluster: ClusterSnapshot): ClusterSnapshot {
   });
 }
 
+/** Whether the class of an Ingress has Traefik's controller. If the IngressClass is missing, the controller is guessed. */
+export function pointsToTraefik(
+  source: KubernetesObject,
+  className: string,
+  { Ingress, IngressClass }: ClusterSnapshot,
+): boolean {
+  const controller = IngressClass.get(className)?.spec.controller;
+  const ingress = Ingress.get(keyOf(source));
+  return (
+    (controller === undefined ? ingress && guessController([ingress]) : controllerOfClass(controller)) ===
+    TRAEFIK
+  );
+}
+
 /** The name of a class tells its controller, or else the annotations of its Ingresses do. */
 function guessController(ingresses: readonly Ingress[]): IngressController | undefined {
   const name = nameOfClass(ingresses);
@@ -109,7 +128,7 @@ function keysOf(ingresses: readonly Ingress[]): readonly string[] {
 
 /** `converted` has the annotations that a converter has read. A finding that is `closed` must close all rules. */
 export function assessAnnotations(
-  served: MigratedIngress,
+  served: AssessedIngress,
   ofClass: IngressSource,
   converted: ReadonlySet<string>,
   cluster: ClusterSnapshot,
@@ -129,6 +148,7 @@ export function assessAnnotations(
   const ofServices = (readsServices ? serviceNamesOf(ingress) : []).flatMap((name) =>
     Object.entries(Service.get(`${ingress.metadata.namespace}/${name}`)?.metadata.annotations ?? {})
       .filter(([key]) => mayConcernIngress(key) && !READ.test(key) && !ignored.includes(key))
+      .filter(([key]) => !(converted.has(key) && key.startsWith(`${TRAEFIK_PREFIX}service.`)))
       .flatMap(([key, value]) => assess(key, value, source, served))
       .map((finding) => ({ ...finding, what: `${finding.what} of Service ${name}`, hasNoEvent: true })),
   );
@@ -145,9 +165,51 @@ export function assessAnnotations(
   ];
 }
 
+/**
+ * Returns the annotations of Traefik that `pattern` matches as `name=value`, by their names in lower case and without the
+ * prefix. Reports the others, except `serviceKeys` on Services, and closes `conversion` if one may restrict access.
+ */
+export function takeAnnotations(
+  ingress: Ingress,
+  pattern: RegExp,
+  serviceKeys: readonly string[],
+  conversion: Conversion,
+): ReadonlyMap<string, string> {
+  const { workspace } = conversion;
+  const taken = unappliedAnnotations(ingress, false)
+    .map(([key, value]) => ({
+      key,
+      name: key.slice(TRAEFIK_PREFIX.length).toLowerCase(),
+      value: value.trim(),
+    }))
+    .filter(({ key, name, value }) => key.startsWith(TRAEFIK_PREFIX) && pattern.test(`${name}=${value}`));
+  const converted = new Set([...taken.map(({ key }) => key), ...serviceKeys]);
+  const served = { ingress, className: classNameOf(ingress) ?? '', supportsNginx: false, isProtected: false };
+  const ofGateway = unappliedAnnotations(ingress, false)
+    .filter(([key]) => key.startsWith(`${POLICY_GROUP}/`) && key !== IGNORE_POLICIES)
+    .map(([key]) =>
+      (key.endsWith('/required-policies') ? closing : differing)(
+        key,
+        'is not converted, and Traefik ignores it',
+      ),
+    );
+  for (const { what, message, effect } of [
+    ...assessAnnotations(served, TRAEFIK, converted, workspace.cluster),
+    ...ofGateway,
+  ])
+    if (effect === 'closed') conversion.close(ingress, `${what} ${message}`);
+    else workspace.report(ingress, `${what} ${message}`);
+  if (Object.keys(ingress.metadata.annotations ?? {}).some((key) => ISSUER.test(key)))
+    workspace.report(
+      ingress,
+      'owns its Certificates, which stop renewing if you delete it: remove their ownerReferences first',
+    );
+  return new Map(taken.map(({ name, value }) => [name, value]));
+}
+
 /** These close the Ingress while this gateway serves it. In another class, the annotation that names them closes the rules. */
 function assessBackendConfigs(
-  { ingress, isProtected }: MigratedIngress,
+  { ingress, isProtected }: AssessedIngress,
   source: IngressSource,
   { Service, foreignPolicies = [] }: ClusterSnapshot,
 ): readonly Finding[] {
@@ -166,7 +228,7 @@ function assessBackendConfigs(
 
 /** Some classes are reachable only from a private network, without any annotation. */
 function assessPrivacy(
-  { ingress, className }: MigratedIngress,
+  { ingress, className }: AssessedIngress,
   source: IngressSource,
   controller: string,
 ): readonly Finding[] {
@@ -201,7 +263,7 @@ function assess(
   key: string,
   value: string,
   source: IngressSource,
-  served: MigratedIngress,
+  served: AssessedIngress,
 ): readonly Finding[] {
   const effect = effectOfAnnotation(key, value);
   const isNative = source === 'own' || isNginx(source);
@@ -224,7 +286,7 @@ function assessGuard(key: string, value: string, source: IngressSource): Finding
 function assessWithoutClass(
   key: string,
   isSetting: boolean,
-  { ingress, className, isProtected }: MigratedIngress,
+  { ingress, className, isProtected }: AssessedIngress,
 ): readonly Finding[] {
   const controller = controllerOfAnnotation(key);
   const isCandidate =

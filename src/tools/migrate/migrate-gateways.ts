@@ -15,6 +15,7 @@ import {
   ignoresPolicy,
   referenceTo,
 } from '../../control-plane/graph/policies/foreign/foreign-targets.js';
+import { lostPolicies } from '../../control-plane/ingress/migrate/migrate-ingresses.js';
 import { sortedBy } from '../../shared/util/collections/collections.js';
 import { Attachments, copyName, type Route, ROUTE_KINDS, type RouteAttachment } from './attachments.js';
 import {
@@ -34,9 +35,9 @@ import { type ConvertedListener, copyGateways } from './copy-gateways.js';
 import { convertSharedPolicies } from './envoy-gateway/shared-policies.js';
 import { addRulePolicies } from './rule-policies.js';
 import { type Implementation, implementationOf } from './source-gateway.js';
-import { convertIngressRoutes } from './traefik/ingress-routes/convert-ingress-routes.js';
+import { convertRouters } from './traefik/ingress-routes/convert-routers.js';
 import { findInstallations, findWorkloads, type Installation } from './traefik/installation/installations.js';
-import { reportLostByIngresses, reportServices } from './traefik/installation/report-settings.js';
+import { reportServices } from './traefik/installation/report-settings.js';
 import { reportIssuers } from './traefik/issuers.js';
 import { rankRoutes, type Variant } from './traefik/rank-routes.js';
 
@@ -51,7 +52,8 @@ export interface GatewayMigration {
   readonly assumesEntryPoints: boolean;
   readonly gateways: number;
   readonly routes: number;
-  readonly ingressRoutes: number;
+  /** Traefik's Ingresses and IngressRoutes that were converted or reported, as `Kind namespace/name`. */
+  readonly routerSources: ReadonlySet<string>;
   readonly implementations: readonly Implementation[];
   /** The original of each copy, both as `Kind namespace/name`. */
   readonly originals: ReadonlyMap<string, string>;
@@ -64,14 +66,20 @@ type RouteEnvironment = Omit<RuleEnvironment, 'listener'> & {
 /** Policies come before routes, so that no route is ever served without them. */
 const LAST: readonly string[] = ['Gateway', 'ListenerSet', ...ROUTE_KINDS];
 
+/**
+ * With `ingressKeys`, the result has only the Ingresses and IngressRoutes of each Traefik whose settings apply to one of
+ * those Ingresses. Its objects have the same names as without, so that the output of both can be applied.
+ */
 export function migrateGateways(
   cluster: ClusterSnapshot,
   sources: readonly SourceObject[],
   settings: ConversionSettings,
+  ingressKeys?: ReadonlySet<string>,
 ): GatewayMigration {
   const workspace = new Workspace(cluster, sources, settings);
   const attachments = new Attachments(workspace);
   const installations = findInstallations(workspace);
+  const ofInstallations = [...workspace.unread];
   const listeners = copyGateways(workspace, attachments, installations);
   const routes = new Map(
     ROUTE_KINDS.flatMap((kind) => sortedBy<Route>(cluster[kind].values(), keyOf))
@@ -84,41 +92,73 @@ export function migrateGateways(
     ...copyRoutes(routes, { workspace, attachments, shared, listeners }),
   ]);
   copyOwnPolicies(workspace, copies);
-  const ingressRoutes = convertIngressRoutes(workspace, installations);
+  if (ingressKeys) workspace.discardOutput();
+  const routerSources = convertRouters(workspace, installations, ingressKeys);
+  reportLostPolicies(workspace);
   const hasTraefik =
-    ingressRoutes.count > 0 ||
+    routerSources.size > 0 ||
     listeners.some((one) => one.implementation === 'Traefik') ||
     (listeners.length === 0 && findWorkloads(workspace).length > 0);
-  if (hasTraefik) reportBesideRoutes(installations, workspace, cluster.Ingress.size > 0);
-  for (const source of sources)
-    if (!workspace.used.has(describe(source)))
-      workspace.report(
-        source,
-        'is not converted: it applies to no converted Gateway or route, or its kind has no converter',
-      );
+  if (hasTraefik) reportBesideRoutes(installations, workspace);
+  if (!ingressKeys) reportUnused(workspace, routerSources);
 
   const generated = sortedBy(workspace.objects.values(), ({ kind }) => String(LAST.indexOf(kind) + 1));
   const problems = generated.flatMap(problemsOf);
   return {
     objects: problems.length > 0 ? [] : generated.map(compact),
     findings: sortedBy(
-      workspace.findings.values(),
+      [...workspace.findings.values()].map((finding) => withEntryPoints(finding, workspace)),
       ({ object, isClosed }) => `${String(Number(!isClosed))} ${object}`,
     ),
     problems,
-    unread: hasTraefik ? [...workspace.unread] : [],
+    unread: hasTraefik ? [...new Set([...ofInstallations, ...workspace.unread])] : [],
     assumesEntryPoints: workspace.assumesEntryPoints,
-    gateways: attachments.gateways.length,
-    routes: routes.size,
-    ingressRoutes: ingressRoutes.count,
+    ...(ingressKeys
+      ? { gateways: 0, routes: 0 }
+      : { gateways: attachments.gateways.length, routes: routes.size }),
+    routerSources,
     implementations: [...new Set(listeners.flatMap(({ implementation }) => implementation ?? []))].sort(),
     originals: new Map([
       ...[...copies].flatMap(([original, names]) =>
         names.map((name) => [original.slice(0, original.indexOf('/') + 1) + name, original] as const),
       ),
-      ...ingressRoutes.originals,
+      ...workspace.sourceByRouteName,
     ]),
   };
+}
+
+/** No route names the Middleware of an entry point, so its finding says where it applies and how much it closes. */
+function withEntryPoints(finding: ConversionFinding, { closedByEntryPoints }: Workspace): ConversionFinding {
+  const closed = finding.isClosed
+    ? closedByEntryPoints.filter(({ middleware }) => middleware === finding.object)
+    : [];
+  if (closed.length === 0) return finding;
+  const entryPoints = [...new Set(closed.map(({ entryPoint }) => entryPoint))];
+  // The redirect of an entry point has the Gateway as its source.
+  const { size } = new Set(closed.map(({ route }) => route).filter((route) => !route.startsWith('Gateway ')));
+  const where = `the entry point${entryPoints.length > 1 ? 's' : ''} ${entryPoints.join(', ')}`;
+  const effect = `closes ${String(size)} route${size === 1 ? '' : 's'} until it is fixed or removed from http.middlewares`;
+  return { ...finding, message: `is on ${where}, and ${effect}. ${finding.message}` };
+}
+
+function reportUnused(workspace: Workspace, routerSources: ReadonlySet<string>): void {
+  for (const source of workspace.sources)
+    if (!workspace.used.has(describe(source)) && !routerSources.has(describe(source)))
+      workspace.report(
+        source,
+        'is not converted: it applies to no converted Gateway or route, or its kind has no converter',
+      );
+}
+
+function reportLostPolicies(workspace: Workspace): void {
+  const bySource = Map.groupBy(workspace.sourceByRouteName, ([, source]) => source);
+  for (const ingress of workspace.cluster.Ingress.values()) {
+    const routes = (bySource.get(describe(ingress)) ?? []).flatMap(
+      ([name]) => workspace.objects.get(name) ?? [],
+    );
+    for (const { what, message } of routes.length > 0 ? lostPolicies(ingress, routes, workspace.cluster) : [])
+      workspace.report(ingress, `${what} ${message}`);
+  }
 }
 
 /** What depends on Traefik, or restricts its Ingresses, although no Ingress says so. */
@@ -127,18 +167,13 @@ export function findBesideIngresses(
   settings: ConversionSettings,
 ): Pick<GatewayMigration, 'findings' | 'unread'> {
   const workspace = new Workspace(cluster, [], settings);
-  reportBesideRoutes(findInstallations(workspace), workspace, true);
+  reportBesideRoutes(findInstallations(workspace), workspace);
   return { findings: [...workspace.findings.values()], unread: [...workspace.unread] };
 }
 
-function reportBesideRoutes(
-  installations: readonly Installation[],
-  workspace: Workspace,
-  hasIngresses: boolean,
-): void {
+function reportBesideRoutes(installations: readonly Installation[], workspace: Workspace): void {
   reportIssuers(workspace);
   reportServices(installations, workspace);
-  if (hasIngresses) reportLostByIngresses(installations, workspace);
 }
 
 function problemsOf(object: GeneratedObject): readonly string[] {

@@ -12,7 +12,7 @@ export const SKIP_VERIFY = 'trickstercache.org/insecure-skip-verify';
 export interface ServicePort {
   readonly namespace: string;
   readonly name: string;
-  readonly port: number | undefined;
+  readonly port?: number | undefined;
 }
 
 export interface BackendTls {

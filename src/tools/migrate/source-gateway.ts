@@ -10,7 +10,6 @@ const SEVERAL_DENIALS = 'a request that several access controls deny may get the
 
 export const LOST_DEFAULTS: Readonly<Record<Implementation, readonly string[]>> = {
   Traefik: [
-    'only IngressRoutes get the TLSOption named default, and Gateways are not compared with IngressRoutes: if one restricts a converted host, add a policy',
     'backends get no X-Real-Ip, X-Forwarded-Port or X-Forwarded-Server: if one trusts X-Real-Ip, set it with requestRewriter',
     'repeated slashes are forwarded, and patterns see escapes such as %20 undecoded',
     'matches see repeated headers as one list, and only the first of repeated query parameters',
@@ -27,6 +26,12 @@ export const LOST_DEFAULTS: Readonly<Record<Implementation, readonly string[]>> 
     SEVERAL_DENIALS,
   ],
 };
+
+export const LOST_BY_GATEWAYS =
+  'copies of Gateways do not get the TLSOption named default, and are not compared with Ingresses and IngressRoutes: if one restricts a converted host, add a policy';
+/** This applies to Ingresses that get a separate Gateway. */
+export const LOST_WITHOUT_ROUTERS =
+  'only IngressRoutes get the TLSOption named default, and Gateways are not compared with IngressRoutes: if one restricts a converted host, add a policy';
 
 /** These apply if Traefik's own settings are not read. */
 export const ASSUMED_OF_ENTRY_POINTS: readonly string[] = [

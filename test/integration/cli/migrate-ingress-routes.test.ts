@@ -148,12 +148,11 @@ describe('converted IngressRoutes', () => {
   it('close every request that an inexpressible route might match, and name the fix', async () => {
     const paths = ['', 'plugin', 'file', 'header', 'forged', 'ingress', 'lan'];
     expect(await statuses(...paths.map((path) => `closed/${path}`))).to.deep.equal([
-      200, 500, 500, 500, 500, 500, 403,
+      200, 500, 500, 500, 500, 401, 403,
     ]);
     expect(site.report)
       .to.match(/CLOSED .*routes\[3\].match has a negated Header at position 50, .*higher priority/)
       .and.to.match(/CLOSED .*office@file, .*replace or remove it/)
-      .and.to.match(/CLOSED +Ingress shop\/admin: may restrict requests/)
       .and.to.match(/CLOSED .*other clients get 403 instead of spec.routes\[0\]/);
   });
 
@@ -263,8 +262,9 @@ describe('migrate with IngressRoutes', () => {
 
   it('names what the other mode converts', async () => {
     const ingress = k8s.ingress('shop/web', { rules: [k8s.ingressRule('b.test', 'echo')] });
-    expect((await convert([OPEN, ingress], { gateways: true })).report).to.include(
-      'The Ingresses are left out',
+    const other = { ...ingress, spec: { ...(ingress['spec'] as Fields), ingressClassName: 'nginx' } };
+    expect((await convert([OPEN, other], { gateways: true })).report).to.include(
+      'The Ingresses of other controllers or classes are left out',
     );
     expect(
       (await convert([k8s.httpRoute('shop/a', 'edge', [k8s.ruleTo('echo')]), ingress])).report,

@@ -381,27 +381,17 @@ describe("migrate --gateways with Traefik's settings", () => {
     });
     const guarded = withArguments('--entryPoints.web.http.middlewares=kube-system-office@kubernetescrd');
     const expectLines = (report: string): void => {
-      expect(report)
-        .to.match(/CLOSED +Issuer shop\/acme: has an HTTP-01 solver/)
-        .and.to.include('--entryPoints.web.http.middlewares also applies to Ingresses');
+      expect(report).to.match(/CLOSED +Issuer shop\/acme: has an HTTP-01 solver/);
     };
 
     for (const flags of [{ gateways: true }, { class: 'traefik' }])
-      it(`names the issuers and the Middlewares of entry points for ${JSON.stringify(flags)}`, async () => {
-        expectLines((await migrate([ingress, issuer, guarded, OFFICE], undefined, flags)).report);
+      it(`names the issuers, and applies the Middlewares of entry points for ${JSON.stringify(flags)}`, async () => {
+        const { text, report } = await migrate([ingress, issuer, guarded, OFFICE], undefined, flags);
+        expectLines(report);
+        expect(text).to.include('192.0.2.0/24');
       });
 
-    it("prints the listener that the guide's solver names", async () => {
-      const { text } = await migrate([ingress], undefined, { class: 'traefik' });
-      const guide = codeBlocks('docs/migrate/other-gateways.md').map((one) => one.text);
-      const [, name = '?', section = '?'] =
-        /For Ingresses: name: (\S+), sectionName: (\S+)/.exec(guide.join()) ?? [];
-      expect(text).to.match(
-        new RegExp(`kind: Gateway\\nmetadata:\\n +name: ${name}\\n[^]*?- name: ${section}\\n`),
-      );
-    });
-
-    it('names them in a cluster', async () => {
+    it('names the issuers in a cluster', async () => {
       const [api, directory] = [await FakeApiServer.start(), new TemporaryDirectory()];
       try {
         for (const [plural, object] of Object.entries({

@@ -1,27 +1,25 @@
 import { expect } from 'chai';
 
-import { type Fields, migrate, MigratedSite } from '../../support/app/migrated-site.js';
+import type { Fields } from '../../support/app/migrated-site.js';
 import { convert, ingressRoute, route, traefik } from '../../support/app/traefik-objects.js';
 import * as k8s from '../../support/manifests.js';
 
 describe('migrate --gateways with what IngressRoutes rely on', () => {
-  it("lists an Ingress's certificate for a route without one", async () => {
+  it('lists the certificates of the Ingresses, on which a route without one may rely', async () => {
     const ingress = (name: string, host: string) =>
       k8s.ingress(`blog/${name}`, {
         ingressClassName: 'traefik',
         tls: [{ hosts: [host], secretName: name }],
         rules: [k8s.ingressRule(`${name}.test`, 'echo')],
       });
-    const secrets = async (tls: Fields) => {
-      const own = ingressRoute('app', [route('Host(`app.shop.test`)')], { entryPoints: ['websecure'], tls });
-      const { text } = await convert([
-        own,
-        ingress('wildcard', '*.shop.test'),
-        ingress('single', 'single.test'),
-      ]);
-      return ['wildcard', 'single'].filter((name) => text.includes(`name: ${name}\n`));
-    };
-    expect([await secrets({}), await secrets({ secretName: 'own' })]).to.deep.equal([['wildcard'], []]);
+    const { specs } = await convert([
+      ingressRoute('app', [route('Host(`app.shop.test`)')], { entryPoints: ['websecure'], tls: {} }),
+      ingress('wildcard', '*.shop.test'),
+    ]);
+    expect(specs('Gateway')[0]).to.have.nested.property(
+      'listeners[1].tls.certificateRefs[1].name',
+      'wildcard',
+    );
   });
 
   it('names each issuer whose challenges Traefik serves, and keeps a listener for its new solver', async () => {
@@ -61,36 +59,20 @@ describe('migrate --gateways with what IngressRoutes rely on', () => {
       );
   });
 
-  it('reports an Ingress on the host of an IngressRoute, with a remedy that serves both', async () => {
-    const site = new MigratedSite();
-    try {
-      const objects = [
-        ...(await site.base()).filter(({ kind }) => kind !== 'Gateway'),
-        await site.service('shop/api', (_request, response) => response.writeHead(204).end()),
-        k8s.ingress('shop/web', {
-          ingressClassName: 'traefik',
-          rules: [k8s.ingressRule('app.test', 'echo')],
-        }),
-        ingressRoute('api', [
-          route('Host(`app.test`) && PathPrefix(`/api/v1`)', [], { services: [{ name: 'api', port: 80 }] }),
-        ]),
-      ];
-      const flags = { gateways: true, entryPoint: new Map([['web', site.ports.http]]) };
-      expect((await migrate(objects, undefined, flags)).report).to.match(
-        /CLOSED +Ingress shop\/web: shares app.test with IngressRoute shop\/api.*--gateway-class trickster/,
-      );
-      const config = {
-        kubernetes: { ingress: { http_port: site.ports.http }, defaults: { addressing: 'shared' } },
-      };
-      const outputs = [
-        await migrate(objects, config, { ...flags, copyClass: 'trickster' }),
-        await migrate(objects, config, { class: 'traefik' }),
-      ];
-      const kept = [k8s.gatewayClass(), ...objects.filter(({ kind }) => kind === 'Service')];
-      await site.serve(kept, config, outputs.map(({ text }) => text).join('---\n'));
-      expect([await site.status('app/'), await site.status('app/api/v1')]).to.deep.equal([200, 204]);
-    } finally {
-      await site.stop();
-    }
-  }).timeout(60_000);
+  it('closes what another class of Ingresses restricts, as long as their Traefik is unknown', async () => {
+    const annotations = { 'traefik.ingress.kubernetes.io/router.middlewares': 'login@file' };
+    const spec = {
+      ingressClassName: 'traefik-inner',
+      rules: [k8s.ingressRule('app.test', 'echo', '/admin')],
+    };
+    const { specs, report } = await convert(
+      [
+        k8s.dated('Ingress', 'shop/admin', spec, { annotations }),
+        ingressRoute('app', [route('Host(`app.test`)')]),
+      ],
+      { class: 'traefik' },
+    );
+    expect(JSON.stringify(specs('HTTPRoute'))).to.include('ExtensionRef');
+    expect(report).to.match(/CLOSED +Ingress shop\/admin: shares app.test with .*add its Deployment/);
+  });
 });

@@ -257,9 +257,9 @@ function notServed({ Ingress }: ClusterSnapshot, served: readonly ServedIngress[
 }
 
 /** Users' policies that target an Ingress must also name the routes that replace it. */
-function lostPolicies(
+export function lostPolicies(
   { metadata: { namespace, name } }: Ingress,
-  routes: readonly PlainObject[],
+  routes: readonly KubernetesObject[],
   cluster: ClusterSnapshot,
 ): readonly Finding[] {
   const { TricksterCachePolicy, TricksterTrafficPolicy } = cluster;

@@ -16,13 +16,8 @@ const COPIED = [
 
 export function convertHeaders(headers: SpecReader): void {
   headers.drop('sslProxyHeaders', 'hostsProxyHeaders', 'publicKey', 'featurePolicy', 'isDevelopment');
-  headers.drop(
-    'sslRedirect',
-    'sslTemporaryRedirect',
-    'sslHost',
-    'sslForceHost',
-    'accessControlAllowOriginListRegex',
-  );
+  headers.drop('sslRedirect', 'sslTemporaryRedirect', 'sslHost', 'sslForceHost');
+  headers.drop('accessControlAllowOriginListRegex');
   headers.skip('addVaryHeader');
   const request = headers.entries('customRequestHeaders');
   if (request.length > 0) headers.addFilter(headerFilter('request', request));

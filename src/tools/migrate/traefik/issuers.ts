@@ -38,8 +38,8 @@ function usesTraefik(
         return gateway !== undefined && implementationOf(gateway, workspace) === 'Traefik';
       },
     );
-  const given = isRecord(ingress) ? (ingress['ingressClassName'] ?? ingress['class']) : undefined;
-  const name = typeof given === 'string' ? given : defaultClassOf(IngressClass);
+  const className = isRecord(ingress) ? (ingress['ingressClassName'] ?? ingress['class']) : undefined;
+  const name = typeof className === 'string' ? className : defaultClassOf(IngressClass);
   if (name === undefined) return true;
   // A class of an unknown controller may be one that an argument of Traefik names.
   const controller = IngressClass.get(name)?.spec.controller;

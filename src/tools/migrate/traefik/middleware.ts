@@ -1,4 +1,4 @@
-/** Converts the Traefik Middleware that a rule names in an ExtensionRef filter. An unknown kind of Middleware closes the rule. */
+/** Converts a Traefik Middleware for one rule. An unknown kind of Middleware closes the rule. */
 
 import { printDuration } from '../../../control-plane/ingress/annotations/nginx/print-duration.js';
 import { parseDuration } from '../../../shared/util/text/duration.js';
@@ -13,9 +13,11 @@ type Converter = (reader: SpecReader, rule: RuleContext) => void;
 
 const MAX_CHAIN_DEPTH = 8;
 const MAX_CHAINED = 64;
+const TOO_DEEP = `is in a cycle, or exceeds ${String(MAX_CHAIN_DEPTH)} levels or ${String(MAX_CHAINED)} Middlewares`;
 const HTTP_PORT = 80;
 const UNAUTHORIZED = 401;
 const FORBIDDEN = 403;
+const ERROR_STATUSES = Array.from({ length: 200 }, (_, index) => 400 + index);
 const SECOND_MS = 1000;
 const SERVICE_HOST = /^([a-z0-9-]+)\.([a-z0-9-]+)(\.svc(?:\.cluster\.local)?\.?)?$/;
 
@@ -48,10 +50,7 @@ export function convertMiddleware(spec: SpecReader, rule: RuleContext, depth = 0
   checkOneType(spec);
   spec.drop('circuitBreaker', 'contentType', 'tap');
   if (spec.has('plugin'))
-    spec.reject(
-      'plugin',
-      'is not converted: replace it with forwardAuth, or remove it from the route and write a TricksterFilter',
-    );
+    spec.reject('plugin', 'is not converted: replace it with forwardAuth, or with a TricksterFilter');
   convertErrors(spec, rule);
   for (const [key, convert] of Object.entries({ ...ACCESS_CONTROLS, ...OTHERS })) {
     const reader = spec.child(key);
@@ -64,11 +63,7 @@ function convertChain(spec: SpecReader, rule: RuleContext, depth: number, seen: 
   for (const link of spec.section('chain').children('middlewares')) {
     const next = followLink(link, 'Middleware');
     if (!next) continue;
-    if (depth >= MAX_CHAIN_DEPTH || ++seen.count > MAX_CHAINED)
-      link.reject(
-        '',
-        `is in a cycle, or exceeds ${String(MAX_CHAIN_DEPTH)} levels or ${String(MAX_CHAINED)} Middlewares`,
-      );
+    if (depth >= MAX_CHAIN_DEPTH || ++seen.count > MAX_CHAINED) link.reject('', TOO_DEEP);
     else
       SpecReader.read(next, spec.conversion, (chained) => {
         convertMiddleware(chained, rule, depth + 1, seen);
@@ -175,11 +170,8 @@ function keyOf(limit: SpecReader, rule: RuleContext, otherwise: string): string 
 
 /** A token bucket allows `burst` requests at once. The window that allows as many has the same average rate. */
 function convertRateLimit(limit: SpecReader, rule: RuleContext): void {
-  const [average = 0, burst = 1, period = '1s'] = [
-    limit.number('average'),
-    limit.number('burst'),
-    limit.scalar('period'),
-  ];
+  const [average = 0, burst = 1] = [limit.number('average'), limit.number('burst')];
+  const period = limit.scalar('period') ?? '1s';
   const keys = [keyOf(limit, rule, 'client_ip')];
   limit.drop('redis');
   const periodMs = /^\d+$/.test(period) ? Number(period) * SECOND_MS : parseDuration(period);
@@ -230,7 +222,7 @@ function convertRedirectRegex(redirect: SpecReader): void {
   redirectUrl(redirect, { ...substitutionOf(redirect), syntax: 'go' }, redirectStatus(redirect));
 }
 
-/** What the path starts with after the rewrites so far, if the rule replaces only its prefix. */
+/** Returns the prefix of the path after the rewrites so far, if the rule replaces only its prefix. */
 function currentPrefix(rule: RuleContext): string | undefined {
   const { path } = rule.rewrite;
   if (!path) return onlyPrefix(rule);
@@ -280,12 +272,8 @@ function convertReplacePath(replace: SpecReader, rule: RuleContext): void {
 }
 
 function convertBuffering(buffering: SpecReader): void {
-  buffering.skip(
-    'memRequestBodyBytes',
-    'memResponseBodyBytes',
-    'disableRequestBuffer',
-    'disableResponseBuffer',
-  );
+  buffering.skip('memRequestBodyBytes', 'memResponseBodyBytes');
+  buffering.skip('disableRequestBuffer', 'disableResponseBuffer');
   buffering.drop('maxResponseBodyBytes', 'retryExpression');
   buffering.differs('', 'streams bodies instead of buffering them');
   const bytes = buffering.number('maxRequestBodyBytes') ?? 0;
@@ -305,13 +293,11 @@ function convertCompress(compress: SpecReader): void {
   });
 }
 
-/** The error statuses in a list of statuses and ranges. */
+/** Returns the error statuses in a list of statuses and ranges. */
 function statusesOf(reader: SpecReader): readonly number[] {
   return reader.texts('status').flatMap((range) => {
     const [start = 0, end = start] = range.split('-').map(Number);
-    return Array.from({ length: 200 }, (_, index) => 400 + index).filter(
-      (code) => code >= start && code <= end,
-    );
+    return ERROR_STATUSES.filter((code) => code >= start && code <= end);
   });
 }
 

@@ -1,7 +1,4 @@
-/**
- * The routers that Traefik may serve beside those that are converted together: beside the Ingresses of one class, or beside
- * the IngressRoutes. An unknown matcher matches every request.
- */
+/** Reads the routers that Traefik may serve beside the converted ones. An unknown matcher matches every request. */
 
 import type { ClusterSnapshot } from '../../../control-plane/apis/cluster-snapshot.js';
 import type { HttpRoute } from '../../../control-plane/apis/gateway/http-route.js';
@@ -34,7 +31,7 @@ import { defaultPriorityOf, listOf, MIDDLEWARES, readRouter, referenceTo } from 
 
 export interface OtherRouter {
   readonly source: NamespacedObject;
-  /** Empty for all of them. */
+  /** An empty list stands for the default entry points. */
   readonly entryPoints: readonly string[];
   readonly priority: number;
   /** The Middlewares and other settings that may restrict access. */
@@ -49,53 +46,28 @@ export interface ConvertedPath {
   readonly priority: number;
 }
 
-/** The Middlewares that are known to restrict nothing. */
-const UNRESTRICTING = new Set([
-  'redirectScheme',
-  'compress',
-  'retry',
-  'stripPrefix',
-  'contentType',
-  'errors',
-]);
+/** These types of Middleware restrict nothing. */
+const UNRESTRICTING = ['redirectScheme', 'compress', 'retry', 'stripPrefix', 'contentType', 'errors'];
 
-/** `converted` has the `namespace/name` of the Ingresses of the class. */
-export function otherRouters(
-  cluster: ClusterSnapshot,
-  sources: readonly SourceObject[],
-  converted: ReadonlySet<string>,
-): readonly OtherRouter[] {
-  return withGuardsOnly(sources, [
-    ...[...cluster.Ingress.values()]
-      .filter((ingress) => !converted.has(keyOf(ingress)))
-      .flatMap((ingress) => routersOfIngress(ingress, cluster)),
-    ...sources.filter(({ kind }) => kind === 'IngressRoute').flatMap(routersOfIngressRoute),
-  ]);
-}
-
-export function routersBesideIngressRoutes(workspace: Workspace): readonly OtherRouter[] {
+export function otherRouters(objects: readonly SourceObject[], workspace: Workspace): readonly OtherRouter[] {
   const { cluster, sources } = workspace;
-  return withGuardsOnly(sources, [
-    ...[...cluster.Ingress.values()].flatMap((ingress) => routersOfIngress(ingress, cluster)),
-    ...[...cluster.HTTPRoute.values()].flatMap((route) => routersOfHttpRoute(route, workspace)),
-  ]);
-}
-
-function withGuardsOnly(
-  sources: readonly SourceObject[],
-  routers: readonly OtherRouter[],
-): readonly OtherRouter[] {
+  const routers = objects.flatMap((one) => {
+    const ingress = one.kind === 'Ingress' && cluster.Ingress.get(keyOf(one));
+    const route = one.kind === 'HTTPRoute' && cluster.HTTPRoute.get(keyOf(one));
+    if (ingress) return routersOfIngress(ingress, cluster);
+    return route ? routersOfHttpRoute(route, workspace) : routersOfIngressRoute(one);
+  });
   const byReference = Map.groupBy(sources, referenceTo);
   const mayRestrict = (reference: string): boolean =>
     byReference
       .get(reference)
-      ?.some(({ spec }) => Object.keys(spec).some((type) => !UNRESTRICTING.has(type))) ?? true;
+      ?.some(({ spec }) => Object.keys(spec).some((type) => !UNRESTRICTING.includes(type))) ?? true;
   return routers.map((router) => ({ ...router, guards: router.guards.filter(mayRestrict) }));
 }
 
-/** A finding for each router that has had requests of the rule. It is `closed` if the rule lacks a restriction of that router. */
+/** Returns a finding for each router whose requests the rule takes. It closes a rule that lacks that router's restrictions. */
 export function findLostRouters(rule: ConvertedPath, routers: readonly OtherRouter[]): readonly Finding[] {
-  const own = listOf(rule.ingress.metadata.annotations?.[MIDDLEWARES]);
+  const middlewares = listOf(rule.ingress.metadata.annotations?.[MIDDLEWARES]);
   const ignored = ignoredPoliciesOf(rule.ingress);
   return routers
     .filter(({ priority, alternatives }) => priority >= rule.priority && mayMatch(alternatives, rule))
@@ -103,13 +75,13 @@ export function findLostRouters(rule: ConvertedPath, routers: readonly OtherRout
     .filter(({ object }) => !ignored.includes(object))
     .map(({ object, guards }) => {
       const message = `is not converted with this class, and this Ingress takes its requests on ${rule.host || 'every host'}`;
-      return guards.every((guard) => own.includes(guard))
+      return guards.every((guard) => middlewares.includes(guard))
         ? { what: object, message, effect: 'different', hasNoEvent: true }
         : closing(object, `${message}, without its restrictions`);
     });
 }
 
-export function mayBeOfTraefik(ingress: Ingress, { IngressClass }: ClusterSnapshot): boolean {
+function mayBeOfTraefik(ingress: Ingress, { IngressClass }: ClusterSnapshot): boolean {
   const name = classNameOf(ingress);
   if (name === undefined) return true;
   const controller = IngressClass.get(name)?.spec.controller;
@@ -143,16 +115,12 @@ function routersOfIngress(ingress: Ingress, cluster: ClusterSnapshot): readonly 
 /** A pattern counts as every path, and a rule without Middlewares as open. */
 function routersOfHttpRoute(route: HttpRoute, workspace: Workspace): readonly OtherRouter[] {
   const { metadata, spec } = route;
-  const listeners = (spec.parentRefs ?? []).flatMap<{ readonly hostname?: string }>(
-    ({ namespace = metadata.namespace, name }) => {
-      const gateway = workspace.cluster.Gateway.get(`${namespace}/${name}`);
-      if (!gateway) return [{ hostname: '' }];
-      return implementationOf(gateway, workspace) === 'Traefik' ? gateway.spec.listeners : [];
-    },
-  );
-  const hosts = [
-    ...new Set(listeners.flatMap(({ hostname = '' }) => hostsOn(hostname, spec.hostnames ?? []))),
-  ];
+  const listenerHosts = (spec.parentRefs ?? []).flatMap(({ namespace = metadata.namespace, name }) => {
+    const gateway = workspace.cluster.Gateway.get(`${namespace}/${name}`);
+    if (gateway && implementationOf(gateway, workspace) !== 'Traefik') return [];
+    return gateway?.spec.listeners.map(({ hostname = '' }) => hostname) ?? '';
+  });
+  const hosts = [...new Set(listenerHosts.flatMap((hostname) => hostsOn(hostname, spec.hostnames ?? [])))];
   return spec.rules.flatMap(({ matches, filters = [] }, index) =>
     matches.map((match) => ({
       source: route,
@@ -165,7 +133,7 @@ function routersOfHttpRoute(route: HttpRoute, workspace: Workspace): readonly Ot
         const { type, value } = match.path;
         const path = type === 'PathPrefix' ? value.replace(/(?<=.)\/$/, '') : type === 'Exact' ? value : '/';
         const [, ...ofPath] = conditionsOf('*', path, type === 'Exact');
-        // Unlike Traefik's own wildcard, that of the Gateway API covers several labels.
+        // Unlike Traefik's wildcard, that of the Gateway API covers several labels.
         const suffix = { ...EXACT_HOST, type: 'regex' as const, value: `${escapeRegex(host.slice(1))}$` };
         return host.startsWith('*.') ? [suffix, ...ofPath] : conditionsOf(host, path, type === 'Exact');
       }),
@@ -184,7 +152,7 @@ function conditionsOf(host: string, path: string, isExact: boolean): readonly Ma
 
 function routersOfIngressRoute(source: SourceObject): readonly OtherRouter[] {
   const { routes, tls, parentRefs, entryPoints } = source.spec;
-  // The dashboard's route uses it, and Ingresses by default do not.
+  // The dashboard's route uses the entry point `traefik`, and Ingresses by default do not.
   if (Array.isArray(entryPoints) && entryPoints.join() === 'traefik') return [];
   const ofAll = [
     ...(isRecord(tls) && tls['options'] !== undefined ? ['tls.options'] : []),
@@ -225,12 +193,12 @@ function mayMatch(alternatives: MatchAlternatives, rule: ConvertedPath): boolean
 }
 
 function sharesPath(other: string, isExact: boolean, { path: { type, value } }: ConvertedPath): boolean {
-  const own =
+  const prefix =
     type === 'RegularExpression'
       ? textPrefixOf(value)
       : value.replace(/(?<=.)\/$/, type === 'Exact' ? '/' : '');
-  // The two may be spelled with different escapes.
-  if (own === undefined || own.includes('%')) return true;
-  if (isExact ? own === other : own.startsWith(other)) return true;
-  return type !== 'Exact' && other.startsWith(type === 'PathPrefix' ? own.replace(/\/?$/, '/') : own);
+  // The two paths may be spelled with different escapes.
+  if (prefix === undefined || prefix.includes('%')) return true;
+  if (isExact ? prefix === other : prefix.startsWith(other)) return true;
+  return type !== 'Exact' && other.startsWith(type === 'PathPrefix' ? prefix.replace(/\/?$/, '/') : prefix);
 }

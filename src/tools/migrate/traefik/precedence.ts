@@ -19,19 +19,19 @@ export type Match = HttpRouteRule['matches'][number];
 export interface RankedRule {
   readonly route: NamespacedObject;
   readonly index: number;
-  /** How a message names the rule. */
+  /** The name of the rule in messages. */
   readonly title: string;
   /** The rules of one entry point compete, even if they are on different Gateways. */
   readonly entryPoint: string;
   readonly gateway: string;
   readonly listenerHost: string;
-  /** Those of the route. */
+  /** The hostnames of the route. */
   readonly hostnames: readonly string[];
-  /** With the meaning that they have here, and Traefik's priority. */
+  /** Each match is already rewritten for this gateway, and has Traefik's priority. */
   readonly matches: readonly { readonly match: Match; readonly priority: number }[];
   /** The rule may have had requests for any path. */
   readonly hasUnknownPaths?: boolean;
-  /** Its restrictions, as texts that are equal for equal ones. */
+  /** The rule's restrictions, as texts that are equal for equal ones. */
   readonly guards: readonly string[];
   readonly isClosed: boolean;
 }
@@ -39,12 +39,12 @@ export interface RankedRule {
 export interface Ranking {
   readonly matches: readonly Match[];
   readonly differences: readonly string[];
-  /** Why the rule must be closed. */
+  /** The reasons for closing the rule. */
   readonly exposures: readonly string[];
 }
 
 interface Copy {
-  /** Before any prefix is excluded. */
+  /** The match before any prefix is excluded. */
   readonly original: Match;
   match: Match;
   readonly excluded: Set<Copy>;
@@ -60,8 +60,8 @@ interface Entry {
   readonly copy: Copy;
 }
 
-const PADDING = '(?:)';
-const MAX_PATTERN_LENGTH = 1024;
+export const PADDING = '(?:)';
+export const MAX_PATTERN_LENGTH = 1024;
 
 export function keepPrecedence(
   rules: readonly RankedRule[],
@@ -72,13 +72,13 @@ export function keepPrecedence(
     const entries = new Map(competing.map((rule) => [rule, entriesOf(rule)]));
     const rivalsOf = indexByHost([...entries.values()].flat());
     rewritePatterns([...entries.values()].flat(), rivalsOf);
-    for (const [rule, own] of entries) {
-      const found = own.flatMap((taker) => findTakeovers(taker, rivalsOf(taker), sharesHosts));
+    for (const [rule, members] of entries) {
+      const found = members.flatMap((taker) => findTakeovers(taker, rivalsOf(taker), sharesHosts));
       const messages = (isExposure: boolean): readonly string[] => [
         ...new Set(found.filter((one) => one.isExposure === isExposure).map(({ message }) => message)),
       ];
       rankings.set(rule, {
-        matches: [...new Set(own.map(({ copy }) => copy))].map(({ match }) => match),
+        matches: [...new Set(members.map(({ copy }) => copy))].map(({ match }) => match),
         differences: messages(false),
         exposures: messages(true),
       });
@@ -87,7 +87,7 @@ export function keepPrecedence(
   return rankings;
 }
 
-/** The hostnames under which a route is served on a listener. `''` is every host. */
+/** Returns the hostnames under which a route is served on a listener. `''` is every host. */
 export function hostsOn(listenerHost: string, hostnames: readonly string[]): readonly string[] {
   return hostnames.length === 0
     ? [listenerHost]
@@ -126,11 +126,11 @@ function rewritePatterns(entries: readonly Entry[], rivalsOf: (entry: Entry) => 
   const patterns = entries
     .filter(({ copy }) => isPattern(copy.match))
     .toSorted((a, b) => a.priority - b.priority);
-  for (const [copy, own] of Map.groupBy(patterns, (entry) => entry.copy)) {
-    const neighbors = own.map((entry) =>
+  for (const [copy, members] of Map.groupBy(patterns, (entry) => entry.copy)) {
+    const neighbors = members.map((entry) =>
       rivalsOf(entry).filter((rival) => isSameTable(rival, entry) && mayOverlap(rival, entry)),
     );
-    const priority = own[0]?.priority ?? 0;
+    const priority = members[0]?.priority ?? 0;
     const prefixes = (neighbors[0] ?? []).filter(
       (rival) =>
         rival.priority > priority &&
@@ -142,12 +142,10 @@ function rewritePatterns(entries: readonly Entry[], rivalsOf: (entry: Entry) => 
     );
     if (setPattern(copy, [...exclusions, copy.match.path.value].join('')))
       for (const prefix of prefixes) copy.excluded.add(prefix.copy);
-    for (const {
-      priority: other,
-      copy: { match },
-    } of neighbors.flat()) {
+    for (const neighbor of neighbors.flat()) {
+      const { match } = neighbor.copy;
       const { value } = copy.match.path;
-      const isBehind = isPattern(match) && other < priority && !precedes(copy.match, match);
+      const isBehind = isPattern(match) && neighbor.priority < priority && !precedes(copy.match, match);
       const missing = match.path.value.length + 1 - value.length;
       if (isBehind) setPattern(copy, value + PADDING.repeat(Math.ceil(missing / PADDING.length)));
     }
@@ -220,11 +218,11 @@ function isSameTable(a: Entry, b: Entry): boolean {
 /** The winner has a more specific listener or hostname, so the taker never sees its requests. */
 function isServedApart(winner: Entry, taker: Entry): boolean {
   if (winner.rule.gateway !== taker.rule.gateway) return false;
-  const [own, other] =
+  const [ofWinner, other] =
     winner.rule.listenerHost === taker.rule.listenerHost
       ? [winner.host, taker.host]
       : [winner.rule.listenerHost, taker.rule.listenerHost];
-  return own !== other && intersectHostnames(own, other) === own;
+  return ofWinner !== other && intersectHostnames(ofWinner, other) === ofWinner;
 }
 
 /** A rule of the taker's hostname has the same match, and gets those requests in Traefik too. */
@@ -242,13 +240,13 @@ function isShadowed(winner: Entry, table: readonly Entry[]): boolean {
 function staysAhead(winner: Entry, taker: Entry): boolean {
   if (winner.rule.hasUnknownPaths === true) return false;
   if (winner.isFallback !== taker.isFallback) return taker.isFallback;
-  const [own, other] = [winner.copy.match, taker.copy.match];
-  if (taker.copy.excluded.has(winner.copy) || precedes(own, other)) return true;
+  const [match, other] = [winner.copy.match, taker.copy.match];
+  if (taker.copy.excluded.has(winner.copy) || precedes(match, other)) return true;
   const isSameRoute = describe(winner.rule.route) === describe(taker.rule.route);
-  return !precedes(other, own) && isSameRoute && winner.rule.index < taker.rule.index;
+  return !precedes(other, match) && isSameRoute && winner.rule.index < taker.rule.index;
 }
 
-/** The order of this gateway. Different patterns of one length count as a tie. */
+/** Whether this gateway tries `a` before `b`. Different patterns of one length count as a tie. */
 export function precedes(a: Match, b: Match): boolean {
   const [first, second] = [rankOf(a), rankOf(b)];
   const isDecidedByPath = first.slice(0, 3).join() !== second.slice(0, 3).join();

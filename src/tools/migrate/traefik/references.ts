@@ -1,6 +1,6 @@
 /** Resolves the references between Traefik's objects. */
 
-import type { SourceObject } from '../conversion.js';
+import type { SourceObject, Workspace } from '../conversion.js';
 import type { SpecReader } from '../spec-reader.js';
 
 const GROUPS = ['traefik.io', 'traefik.containo.us'];
@@ -8,6 +8,15 @@ const PROVIDER = '@kubernetescrd';
 
 export function isOfTraefik({ apiVersion }: SourceObject): boolean {
   return GROUPS.some((group) => apiVersion.startsWith(`${group}/`));
+}
+
+export function isIngress({ kind }: Pick<SourceObject, 'kind'>): boolean {
+  return kind === 'Ingress';
+}
+
+/** Returns the TLSOptions or TLSStores named `default`, which Traefik takes from any namespace. */
+export function defaultsOf(kind: string, { sources }: Workspace): readonly SourceObject[] {
+  return sources.filter((one) => isOfTraefik(one) && one.kind === kind && one.metadata.name === 'default');
 }
 
 export function isOfOldGroup({ apiVersion }: SourceObject): boolean {
@@ -20,7 +29,7 @@ export function checkOneType(middleware: SpecReader): void {
   if (types.length !== 1) middleware.reject('', 'must have exactly one type, such as basicAuth');
 }
 
-/** The name by which other providers and namespaces know an object. */
+/** Returns the name by which other providers and namespaces refer to an object. */
 export function qualifiedName({ metadata: { namespace, name } }: Pick<SourceObject, 'metadata'>): string {
   return `${`${namespace}-${name}`.replace(/[^a-z\d]+/gi, '-')}${PROVIDER}`;
 }

@@ -1,10 +1,11 @@
-/** How Traefik reads the matches and backends of a route, where that differs from this gateway. */
+/** Describes how Traefik reads the matches and backends of a route, where that differs from this gateway. */
 
 import type { ClusterSnapshot } from '../../../control-plane/apis/cluster-snapshot.js';
 import { checkRe2Syntax } from '../../../shared/formats/regex/metered-regex.js';
 import { isRecord } from '../../../shared/util/is-record.js';
 import type { Fields } from '../conversion.js';
 import { toWholeText } from '../regex-snippets.js';
+import type { ServicePort } from '../service-tls.js';
 import type { Match } from './precedence.js';
 
 /** Makes the patterns of an HTTPRoute's or a GRPCRoute's match cover the whole text. */
@@ -32,14 +33,18 @@ export function withMethodPrefix(match: Fields): Fields {
 
 /** Traefik drops a match with a pattern that Go refuses, such as one with a lookahead. */
 export function findRefusedPattern({ path, headers = [], queryParams = [] }: Match): string | undefined {
-  return [path, ...headers, ...queryParams].find(({ type, value }) => {
-    try {
-      if (type === 'RegularExpression') checkRe2Syntax(value);
-      return false;
-    } catch {
-      return true;
-    }
-  })?.value;
+  return [path, ...headers, ...queryParams].find(
+    ({ type, value }) => type === 'RegularExpression' && !hasRe2Syntax(value),
+  )?.value;
+}
+
+export function hasRe2Syntax(pattern: string): boolean {
+  try {
+    checkRe2Syntax(pattern);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 /** The highest priority wins. `later` is the number of the route's rules from this one on. */
@@ -48,28 +53,17 @@ export function priorityOf(match: Match, hosts: readonly string[], later: number
   const isCatchAll = path.type === 'PathPrefix' && path.value === '/';
   const ofPath = path.type === 'Exact' ? 100_000 : isCatchAll ? 1 : 10_000 + 100 * path.value.length;
   const ofHost = Math.max(0, ...hosts.map(({ length }) => length));
-  return (
-    ofPath +
-    (method === undefined ? 0 : 1000) +
-    100 * headers.length +
-    10 * queryParams.length +
-    ofHost +
-    later
-  );
+  const ofFields = (method === undefined ? 0 : 1000) + 100 * headers.length + 10 * queryParams.length;
+  return ofPath + ofFields + ofHost + later;
 }
 
 /** Traefik uses TLS for port 443 and for a port whose name starts with `https`, even without a BackendTLSPolicy. */
-export function needsBackendTls(
-  { Service, BackendTLSPolicy }: ClusterSnapshot,
-  {
-    namespace,
-    name,
-    port,
-  }: { readonly namespace: string; readonly name: string; readonly port?: number | undefined },
-): boolean {
-  const known = Service.get(`${namespace}/${name}`)?.spec.ports.find((one) => one.port === port);
+export function needsBackendTls(cluster: ClusterSnapshot, { namespace, name, port }: ServicePort): boolean {
+  const { Service, BackendTLSPolicy } = cluster;
+  const servicePort = Service.get(`${namespace}/${name}`)?.spec.ports.find((one) => one.port === port);
   const usesTls =
-    known?.appProtocol === undefined && (port === 443 || known?.name.startsWith('https') === true);
+    servicePort?.appProtocol === undefined &&
+    (port === 443 || servicePort?.name.startsWith('https') === true);
   return (
     usesTls &&
     ![...BackendTLSPolicy.values()].some(

@@ -1,4 +1,4 @@
-/** Reads the annotations with which an Ingress configures its routers in Traefik. */
+/** Reads the router annotations of an Ingress that is converted without Traefik's settings. */
 
 import { TRAEFIK_PREFIX } from '../../../control-plane/apis/ingress/foreign-annotations.js';
 import type { Ingress } from '../../../control-plane/apis/ingress/ingress.js';
@@ -12,21 +12,16 @@ export interface Router {
   readonly middlewares: readonly SourceObject[];
   /** The references that name no Middleware of the input, or several. */
   readonly missing: readonly string[];
-  /** Set if the router has only one of the usual entry points. */
+  /** The scheme of the router's entry points, if they have only one. */
   readonly scheme: 'http' | 'https' | undefined;
   readonly priority: number | undefined;
-  /** Its paths are not prefixes. */
+  /** The router's paths are not prefixes. */
   readonly hasOtherMatcher: boolean;
-  /** The annotations that these fields stand for. */
+  /** The keys of the annotations that were read. */
   readonly converted: ReadonlySet<string>;
 }
 
-const SCHEMES: ReadonlyMap<string, 'http' | 'https'> = new Map([
-  ['web', 'http'],
-  ['http', 'http'],
-  ['websecure', 'https'],
-  ['https', 'https'],
-] as const);
+const USUAL_ENTRY_POINT = /^(?:web|websecure|https?)$/;
 
 export function readRouter(ingress: Ingress, sources: readonly SourceObject[]): Router {
   const annotations = new Map(unappliedAnnotations(ingress, false));
@@ -41,9 +36,11 @@ export function readRouter(ingress: Ingress, sources: readonly SourceObject[]): 
   const references = listOf(take('middlewares', () => true));
   const found = references.map((reference) => sources.filter((source) => referenceTo(source) === reference));
   const entryPoints = listOf(
-    take('entrypoints', (value) => listOf(value).every((name) => SCHEMES.has(name))),
+    take('entrypoints', (value) => listOf(value).every((name) => USUAL_ENTRY_POINT.test(name))),
   );
-  const [scheme, other] = new Set(entryPoints.map((name) => SCHEMES.get(name)));
+  const [scheme, other] = new Set(
+    entryPoints.map((name) => (/^(?:web|http)$/.test(name) ? 'http' : 'https')),
+  );
   const hasTls = take('tls', (value) => /^(?:true|false)$/.test(value)) === 'true';
   const priority = Number(take('priority', (value) => /^-?\d+$/.test(value)) ?? 0);
   const isPrefix = take('pathmatcher', (value) => value === 'PathPrefix') !== undefined;

@@ -1,55 +1,62 @@
 /** Traefik selects among the certificates of all routes, Ingresses, Gateways and the default TLSStore, so each listener lists them all. */
 
 import { GATEWAY_GROUP } from '../../../../control-plane/apis/groups.js';
-import { intersectHostnames } from '../../../../control-plane/graph/references/hostname.js';
-import { Conversion, type Fields, type NamespacedObject, type Workspace } from '../../conversion.js';
+import { keyOf } from '../../../../control-plane/apis/meta.js';
+import {
+  Conversion,
+  type Fields,
+  type NamespacedObject,
+  shortened,
+  type Workspace,
+} from '../../conversion.js';
 import { implementationOf } from '../../source-gateway.js';
 import { SpecReader } from '../../spec-reader.js';
-import { mayBeOfTraefik } from '../other-routers.js';
-import { isOfTraefik } from '../references.js';
+import { defaultsOf } from '../references.js';
 import { checkTlsOption, type Router } from './routers.js';
+import { isHostname } from './selector.js';
 
 export interface Termination {
-  /** The `tls` of a listener. */
+  /** The field `tls` of each HTTPS listener. */
   readonly tls: Fields;
   /** A TLSOption `default` that cannot be converted closes every route, because Traefik may prefer it to a named one. */
   readonly blockers: Conversion['blockers'];
+  /** Adds a ListenerSet for a host whose certificate exceeds the listener's limit, and returns the reference to it. */
+  readonly listenerSetFor: (hostname: string, port: number) => Fields | undefined;
 }
 
+export const FROM_ALL = { allowedRoutes: { namespaces: { from: 'All' } } };
 const MAX_CERTIFICATES = 64;
 
 export function convertTermination(
   routers: readonly Router[],
+  ingresses: readonly NamespacedObject[],
   gateway: NamespacedObject,
   workspace: Workspace,
 ): Termination {
-  const { namespace: own, name } = gateway.metadata;
-  const conversion = new Conversion(workspace, { namespace: own, routeKind: 'HTTPRoute' });
-  const defaults = (kind: string) =>
-    workspace.sources.filter(
-      (one) => isOfTraefik(one) && one.kind === kind && one.metadata.name === 'default',
-    );
-  for (const option of defaults('TLSOption')) SpecReader.read(option, conversion, checkTlsOption);
+  const { namespace, name } = gateway.metadata;
+  const conversion = new Conversion(workspace, { namespace, routeKind: 'HTTPRoute' });
+  for (const option of defaultsOf('TLSOption', workspace))
+    SpecReader.read(option, conversion, checkTlsOption);
   if (workspace.settings.forbidden.some((resource) => resource.startsWith('tlsoptions.')))
     conversion.close(gateway, 'may need client certificates: get the permission to list TLSOptions');
   // A client whose server name matches no certificate gets the first.
   const secrets = new Set(
-    defaults('TLSStore').flatMap((store) => SpecReader.read(store, conversion, secretsOf)),
+    defaultsOf('TLSStore', workspace).flatMap((store) => SpecReader.read(store, conversion, secretsOf)),
   );
-  for (const { source, tls } of routers) {
-    if (tls?.isPassthrough !== false) continue;
-    if (tls.secretName) secrets.add(`${source.metadata.namespace}/${tls.secretName}`);
-    else if (tls.resolver)
-      workspace.reportClosed(
-        gateway,
-        `has no certificates from the resolver ${tls.resolver}: issue them with cert-manager, and add them to certificateRefs`,
-      );
-  }
-  for (const key of borrowedSecrets(routers, workspace))
+  for (const key of secretsOfRouters(routers, gateway, workspace)) secrets.add(key);
+  const ofIngresses = ingresses.flatMap((ingress) =>
+    (workspace.cluster.Ingress.get(keyOf(ingress))?.spec.tls ?? []).flatMap(({ secretName, hosts = [] }) =>
+      secretName ? { key: `${ingress.metadata.namespace}/${secretName}`, hosts } : [],
+    ),
+  );
+  const exact = ofIngresses.filter(({ hosts }) => hosts.length > 0 && hosts.every(isHostname));
+  for (const one of ofIngresses) if (!exact.includes(one)) secrets.add(one.key);
+  const borrows = routers.some(({ tls }) => tls?.isPassthrough === false && !tls.secretName);
+  for (const key of [...(borrows ? secretsOfGateways(workspace) : []), ...exact.map((one) => one.key)])
     if (secrets.size < MAX_CERTIFICATES) secrets.add(key);
   if (secrets.size === 0) {
-    secrets.add(`${own}/${name}`);
-    workspace.reportClosed(gateway, `has no certificate in the input: create the Secret ${own}/${name}`);
+    secrets.add(keyOf(gateway));
+    workspace.reportClosed(gateway, `has no certificate in the input: create the Secret ${keyOf(gateway)}`);
   }
   const omitted = [...secrets].slice(MAX_CERTIFICATES);
   if (omitted.length > 0)
@@ -57,54 +64,50 @@ export function convertTermination(
       gateway,
       `has room for ${String(MAX_CERTIFICATES)} certificates: combine the names of ${omitted.join(', ')} with others`,
     );
-  const certificateRefs = [...secrets].slice(0, MAX_CERTIFICATES).map((key) => {
-    const [namespace = '', secret = ''] = key.split('/');
-    workspace.grant(
-      gateway,
-      { group: GATEWAY_GROUP, kind: 'Gateway', namespace: own },
-      { kind: 'Secret', namespace, name: secret },
-    );
-    return { name: secret, namespace: namespace === own ? undefined : namespace };
-  });
-  return { tls: { certificateRefs }, blockers: conversion.blockers };
+  const refer = (kind: string, key: string): Fields => {
+    const [secretNamespace = '', secret = ''] = key.split('/');
+    const to = { kind: 'Secret', namespace: secretNamespace, name: secret };
+    workspace.grant(gateway, { group: GATEWAY_GROUP, kind, namespace }, to);
+    return { name: secret, namespace: secretNamespace === namespace ? undefined : secretNamespace };
+  };
+  const listenerSetFor = (hostname: string, port: number): Fields | undefined => {
+    const key = exact.find(({ hosts }) => hosts.includes(hostname))?.key;
+    if (key === undefined || secrets.has(key)) return undefined;
+    const [kind, tls] = ['ListenerSet', { certificateRefs: [refer('ListenerSet', key)] }];
+    const metadata = { name: shortened(`${name}-${String(port)}-${hostname}`, 253), namespace };
+    const listeners = [{ name: 'https', port, protocol: 'HTTPS', hostname, tls, ...FROM_ALL }];
+    workspace.add({ ...gateway, kind, metadata, spec: { parentRef: { name }, listeners } });
+    return { kind, ...metadata };
+  };
+  const certificateRefs = [...secrets].slice(0, MAX_CERTIFICATES).map((key) => refer('Gateway', key));
+  return { tls: { certificateRefs }, blockers: conversion.blockers, listenerSetFor };
 }
 
-/**
- * The Secrets of Ingresses and Gateways that a router without one of its own may rely on. Each needs a ReferenceGrant, so
- * those that name its hosts are enough. Otherwise any may be a wildcard certificate.
- */
-function borrowedSecrets(routers: readonly Router[], workspace: Workspace): readonly string[] {
-  const { cluster } = workspace;
-  const offered = [
-    ...[...cluster.Ingress.values()]
-      .filter((ingress) => mayBeOfTraefik(ingress, cluster))
-      .flatMap(({ metadata, spec }) =>
-        (spec.tls ?? []).flatMap(({ secretName, hosts = [] }) =>
-          secretName ? { key: `${metadata.namespace}/${secretName}`, hosts } : [],
-        ),
-      ),
-    ...[...cluster.Gateway.values()]
-      .filter((gateway) => implementationOf(gateway, workspace) === 'Traefik')
-      .flatMap((gateway) =>
-        gateway.spec.listeners.flatMap(({ hostname, tls }) =>
-          (tls?.certificateRefs ?? [])
-            .map((ref) => ({ ...ref, namespace: ref.namespace ?? gateway.metadata.namespace }))
-            .filter((ref) => workspace.permits(gateway, ref))
-            .map(({ namespace, name }) => ({ key: `${namespace}/${name}`, hosts: [hostname ?? []].flat() })),
-        ),
-      ),
-  ];
-  const ofHosts = routers
-    .filter(({ tls }) => tls?.isPassthrough === false && !tls.secretName)
-    .flatMap(({ alternatives }) => alternatives)
-    .map((conditions) => {
-      const host = conditions.find(
-        ({ subject, type }) => type === 'exact' && /^(?:host|serverName)$/.test(subject),
-      );
-      return offered.filter(({ hosts }) => host && hosts.some((one) => intersectHostnames(one, host.value)));
-    });
-  const others = ofHosts.some(({ length }) => length === 0) ? offered : [];
-  return [...ofHosts.flat(), ...others].map(({ key }) => key);
+function secretsOfRouters(
+  routers: readonly Router[],
+  gateway: NamespacedObject,
+  workspace: Workspace,
+): string[] {
+  return routers.flatMap(({ source, tls, isInternal }) => {
+    if (tls?.isPassthrough !== false) return [];
+    if (tls.secretName) return `${source.metadata.namespace}/${tls.secretName}`;
+    const fix = 'issue them with cert-manager, and add them to certificateRefs';
+    if (tls.resolver && !isInternal)
+      workspace.reportClosed(gateway, `has no certificates from the resolver ${tls.resolver}: ${fix}`);
+    return [];
+  });
+}
+
+/** A router without a Secret may rely on a certificate of one of Traefik's Gateways. */
+function secretsOfGateways(workspace: Workspace): readonly string[] {
+  return [...workspace.cluster.Gateway.values()]
+    .filter((gateway) => implementationOf(gateway, workspace) === 'Traefik')
+    .flatMap((gateway) =>
+      gateway.spec.listeners
+        .flatMap(({ tls }) => tls?.certificateRefs ?? [])
+        .map((ref) => ({ ...ref, namespace: ref.namespace ?? gateway.metadata.namespace }))
+        .flatMap((ref) => (workspace.permits(gateway, ref) ? `${ref.namespace}/${ref.name}` : [])),
+    );
 }
 
 function secretsOf(store: SpecReader): readonly string[] {

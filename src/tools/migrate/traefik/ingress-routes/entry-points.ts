@@ -4,22 +4,25 @@ import type { MatchCondition } from '../../../../shared/formats/http/traefik-mat
 import { Conversion, type NamespacedObject, type Workspace } from '../../conversion.js';
 import {
   type EntryPointRedirect,
-  type KnownEntryPoint,
+  type TraefikEntryPoint,
   linkTo,
   readSettings,
 } from '../installation/entry-point-settings.js';
 import { USUAL_PORTS } from '../installation/exposure.js';
 import type { Installation } from '../installation/installations.js';
-import { readTls, type Router } from './routers.js';
+import { isHttp, readTls, type Router } from './routers.js';
 
 export interface EntryPoint {
   readonly name: string;
-  /** Of the listener. */
+  /** The port of the entry point's listener. */
   readonly port: number;
-  readonly known: KnownEntryPoint | undefined;
-  /** It gets the routers that name no entry point. */
+  readonly declared: TraefikEntryPoint | undefined;
+  /** The entry point gets the routers that name no entry point. */
   readonly isDefault: boolean;
 }
+
+/** The fields of a router that forwards no request. */
+export const WITHOUT_BACKENDS = { tls: undefined, middlewares: [], backends: {}, plainPorts: [] };
 
 const CONDITION = { type: 'exact', isNegated: false, title: '' } as const;
 const IS_GET: MatchCondition = { ...CONDITION, subject: 'method', value: 'GET' };
@@ -32,32 +35,33 @@ const IS_NO_CHALLENGE: MatchCondition = {
 };
 
 /**
- * Those that Traefik exposes, or the usual two unless its settings are complete. An entry point of the user replaces one with its name or
- * port, unless a route names the one with its port.
+ * Returns the entry points that Traefik exposes, or `web` and `websecure` if its settings are incomplete. `--entry-point`
+ * replaces the one with the same name, and the one with the same port unless a route names it.
  */
 export function entryPointsOf(
   traefik: Installation | undefined,
   routers: readonly Router[],
   { settings }: Workspace,
 ): readonly EntryPoint[] {
-  const given = [...settings.entryPoints];
+  const overrides = [...settings.entryPoints];
   const exposed = traefik?.isComplete
     ? traefik.entryPoints.flatMap(({ name, ports }) => ports.map((port) => [name, port] as const))
     : [...USUAL_PORTS];
   const kept = exposed.filter(
     ([name, port]) =>
       !settings.entryPoints.has(name) &&
-      (!given.some(([, other]) => other === port) || routers.some((one) => one.entryPoints.includes(name))),
+      (!overrides.some(([, other]) => other === port) ||
+        routers.some((one) => one.entryPoints.includes(name))),
   );
-  return [...kept, ...given].map(([name, port]) => {
-    const declared = traefik?.entryPoints.find((one) => one.name === name);
-    const isDefault = declared?.isDefault ?? (settings.entryPoints.has(name) || !hasRestrictions(traefik));
-    return { name, port, isDefault, known: traefik && declared && { ...declared, traefik } };
+  return [...kept, ...overrides].map(([name, port]) => {
+    const found = traefik?.entryPoints.find((one) => one.name === name);
+    const isDefault = found?.isDefault ?? (settings.entryPoints.has(name) || !hasRestrictions(traefik));
+    return { name, port, isDefault, declared: traefik && found && { ...found, traefik } };
   });
 }
 
 /** Whether a router would escape a restriction on an entry point that is only assumed. */
-function hasRestrictions(traefik: Installation | undefined): boolean {
+function hasRestrictions(traefik?: Installation): boolean {
   const restriction = /^entryPoints\.[^.]+\.(?:asDefault|http\.(?:middlewares|tls\.options))$/i;
   return traefik?.settings.names.some((name) => restriction.test(name)) ?? false;
 }
@@ -66,49 +70,36 @@ export function isOn({ entryPoints }: Pick<Router, 'entryPoints'>, { name, isDef
   return entryPoints.length === 0 ? isDefault : entryPoints.includes(name);
 }
 
-/** What clients expect by its name or port. Traefik serves both on one port, and a listener only one. */
-export function usualSchemeOf({ name, port, known }: EntryPoint): 'http' | 'https' | undefined {
+/** Returns the scheme that clients expect from the name or port. Traefik serves both on one port, and a listener only one. */
+export function usualSchemeOf({ name, port, declared }: EntryPoint): 'http' | 'https' | undefined {
   // A load balancer that terminates TLS leads from port 443 to this entry point.
-  if (name === 'web' && known) return 'http';
+  if (name === 'web' && declared) return 'http';
   if (name === 'websecure' || port === USUAL_PORTS.get('websecure')) return 'https';
   return name === 'web' || port === USUAL_PORTS.get('web') ? 'http' : undefined;
 }
 
-/** A router with a conversion of its own, so that what closes it on one listener leaves it open on the others. */
-export function copyOf(router: Router, blockers: Conversion['blockers']): Router {
-  const { workspace, target, policies } = router.conversion;
-  const conversion = new Conversion(workspace, target);
-  conversion.policies.push(...policies);
-  for (const blocker of [...router.conversion.blockers, ...blockers]) conversion.blockers.add(blocker);
-  return { ...router, conversion };
-}
-
 /** If Traefik's settings are unknown, `websecure` gives TLS to all HTTP routers, as in its chart. */
 export function givesTls(entryPoint: EntryPoint): boolean {
-  return entryPoint.known?.hasTls ?? usualSchemeOf(entryPoint) === 'https';
+  return entryPoint.declared?.hasTls ?? usualSchemeOf(entryPoint) === 'https';
 }
 
 /** Gives an HTTP router without `tls` that of its entry point. */
 export function withTlsOf(router: Router, entryPoint: EntryPoint): Router {
-  const { known } = entryPoint;
-  if (router.tls || router.source.kind !== 'IngressRoute' || !givesTls(entryPoint)) return router;
-  if (!known)
-    return {
-      ...router,
-      tls: { secretName: undefined, resolver: undefined, isPassthrough: false, hasClosingOption: false },
-    };
+  const { declared } = entryPoint;
+  if (router.tls || !isHttp(router) || !givesTls(entryPoint)) return router;
+  if (!declared) return { ...router, tls: { isPassthrough: false, hasClosingOption: false } };
   const text = (name: string): string | undefined =>
-    known.traefik.settings.text(`${known.prefix}.http.tls.${name}`);
+    declared.traefik.settings.text(`${declared.prefix}.http.tls.${name}`);
   const option = text('options') ?? '';
   const spec = {
     certResolver: text('certResolver'),
     options: /^(?:default)?$/.test(option) ? undefined : linkTo(option),
   };
-  const copy = copyOf(router, new Set());
-  return { ...copy, tls: readSettings(known, copy.conversion, ['http.tls', spec], readTls) };
+  const conversion = router.conversion.fork();
+  return { ...router, conversion, tls: readSettings(declared, conversion, ['http.tls', spec], readTls) };
 }
 
-/** The router that Traefik adds for a redirect. `source` names its HTTPRoute. */
+/** Returns the router that Traefik adds for a redirect. `source` names its HTTPRoute. */
 export function redirectRouter(
   redirect: EntryPointRedirect,
   source: NamespacedObject,
@@ -120,13 +111,10 @@ export function redirectRouter(
   return {
     source,
     path: 'the redirect',
+    ...WITHOUT_BACKENDS,
     entryPoints: [],
-    tls: undefined,
     priority,
     alternatives: [[IS_GET, ...conditions], conditions],
-    middlewares: [],
-    backends: { backendRefs: undefined },
-    plainPorts: [],
     redirect: (method) => ({
       scheme: scheme === 'http' ? 'http' : 'https',
       ...(port !== USUAL_PORTS.get(scheme === 'http' ? 'web' : 'websecure') && { port }),

@@ -3,7 +3,6 @@
 import { GATEWAY_GROUP } from '../../../../control-plane/apis/groups.js';
 import {
   Conversion,
-  describe,
   type Fields,
   type NamespacedObject,
   shortened,
@@ -19,22 +18,24 @@ import {
 } from '../installation/entry-point-settings.js';
 import type { Installation } from '../installation/installations.js';
 import { remedyFor, reportEntryPoint } from '../installation/report-settings.js';
+import { isIngress } from '../references.js';
 import { dependentIssuers } from '../issuers.js';
-import { routersBesideIngressRoutes } from '../other-routers.js';
-import { convertTermination, type Termination } from './certificates.js';
+import type { OtherRouter } from '../other-routers.js';
+import { convertTermination, FROM_ALL, type Termination } from './certificates.js';
 import {
-  copyOf,
   type EntryPoint,
   entryPointsOf,
   givesTls,
   isOn,
   redirectRouter,
   usualSchemeOf,
+  WITHOUT_BACKENDS,
   withTlsOf,
 } from './entry-points.js';
 import { addHttpRoutes, type ListenerRule } from './http-routes.js';
-import { convertHttpRouters, type HttpRouter } from './http-rules.js';
-import { readRouters, type Router } from './routers.js';
+import { convertHttpRouters } from './http-rules.js';
+import { readIngress } from './ingress-routers.js';
+import { isHttp, readRouters, type Router } from './routers.js';
 import { addStreamRoute, selectRouters } from './stream-routes.js';
 
 interface Listener {
@@ -45,10 +46,16 @@ interface Listener {
   readonly tls?: Fields | undefined;
 }
 
+interface GatewayInput {
+  readonly sources: readonly SourceObject[];
+  readonly traefik: Installation | undefined;
+  readonly others: readonly OtherRouter[];
+}
+
 const HTTP_PORT = 80;
 const POSTGRES_PORT = 5432;
 
-/** A name that fits an object or a listener. */
+/** Returns a valid name for an object or a listener. */
 function toLabel(text: string): string {
   return shortened(text.toLowerCase().replace(/[^a-z\d]+/g, '-'), 200).replace(/^-|-$/g, '') || 'other';
 }
@@ -57,55 +64,55 @@ export class GatewayBuilder {
   readonly #workspace: Workspace;
   readonly #gateway: NamespacedObject;
   readonly #routers: readonly Router[];
-  readonly #traefik: Installation | undefined;
+  readonly #internalRouters: readonly Router[];
+  readonly #input: GatewayInput;
   readonly #entryPoints: readonly EntryPoint[];
   readonly #listeners: Listener[] = [];
   readonly #rules: ListenerRule[] = [];
-  /** The routers that have a listener, or a report on why they have none. */
-  readonly #placed = new Set<Router>();
+  /** These routers have a listener, or a finding that says why they have none. */
+  readonly #handled = new Set<Router>();
   #termination: Termination | undefined;
 
-  constructor(
-    className: string,
-    workspace: Workspace,
-    sources: readonly SourceObject[],
-    traefik: Installation | undefined,
-  ) {
+  constructor(className: string, input: GatewayInput, workspace: Workspace) {
+    const { sources, traefik } = input;
     const { gatewayNamespace: namespace } = workspace.settings;
     const name = workspace.freeName('Gateway', namespace, `${toLabel(className)}-ingressroutes`);
     this.#workspace = workspace;
     this.#gateway = { apiVersion: `${GATEWAY_GROUP}/v1`, kind: 'Gateway', metadata: { name, namespace } };
-    this.#routers = sources.flatMap((source) => readRouters(source, workspace, traefik));
-    this.#traefik = traefik;
+    const routers = sources.flatMap((one) =>
+      (isIngress(one) ? readIngress : readRouters)(one, workspace, traefik),
+    );
+    this.#routers = routers.filter(({ isInternal }) => !isInternal);
+    this.#internalRouters = routers.filter(({ isInternal }) => isInternal);
+    this.#input = input;
     this.#entryPoints = entryPointsOf(traefik, this.#routers, workspace);
   }
 
-  build(originals: Map<string, string>): void {
+  build(): void {
     const workspace = this.#workspace;
     const entryPoints = this.#entryPoints;
     for (const entryPoint of entryPoints) this.#addEntryPoint(entryPoint);
     for (const router of this.#routers) {
       reportEncrypted(router);
-      const unknown = router.entryPoints.filter((name) => !entryPoints.some((one) => one.name === name));
-      for (const name of unknown) this.#reportUnlisted(router, name);
-      if (unknown.length === 0 && !this.#placed.has(router))
+      const unlisted = router.entryPoints.filter((name) => !entryPoints.some((one) => one.name === name));
+      for (const name of unlisted) this.#reportUnlisted(router, name);
+      if (unlisted.length === 0 && !this.#handled.has(router))
         workspace.reportClosed(
           router.source,
-          'is not served, because its kind or spec.tls does not fit its entry points: name others',
+          'is not served, because its kind or TLS setting does not fit its entry points: name others',
         );
     }
     if (this.#listeners.length === 0) return;
-    for (const { known, port } of entryPoints)
-      if (known && this.#listeners.some((one) => one.port === port)) reportEntryPoint(known, port, workspace);
-    this.#addHttpRoutes(originals);
-    const listeners = this.#listeners.map((one) => ({
-      ...one,
-      allowedRoutes: { namespaces: { from: 'All' } },
-    }));
-    workspace.add({
-      ...this.#gateway,
-      spec: { gatewayClassName: workspace.settings.gatewayClass, listeners },
-    });
+    for (const { declared, port } of entryPoints)
+      if (declared && this.#listeners.some((one) => one.port === port))
+        reportEntryPoint(declared, port, workspace);
+    for (const [source, rules] of Map.groupBy(this.#rules, (rule) => rule.source))
+      addHttpRoutes(source, rules, workspace);
+    const hasListenerSets = this.#rules.some(({ parent }) => parent['kind'] === 'ListenerSet');
+    const allowedListeners = hasListenerSets ? { namespaces: { from: 'Same' } } : undefined;
+    const listeners = this.#listeners.map((one) => ({ ...one, ...FROM_ALL }));
+    const spec = { gatewayClassName: workspace.settings.gatewayClass, listeners, allowedListeners };
+    workspace.add({ ...this.#gateway, spec });
     workspace.report(
       this.#gateway,
       "gets one load balancer for all entry points: if any of Traefik's is private, check that this one is too",
@@ -113,80 +120,69 @@ export class GatewayBuilder {
   }
 
   #reportUnlisted({ source }: Router, name: string): void {
-    const withheld = this.#traefik?.entryPoints.find((one) => one.name === name)?.withheld;
-    const rest = withheld ? `, which ${withheld}: ${remedyFor(name)}` : `: pass --entry-point ${name}=PORT`;
+    const reason = this.#input.traefik?.entryPoints.find((one) => one.name === name)?.reasonNotExposed;
+    const rest = reason ? `, which ${reason}: ${remedyFor(name)}` : `: pass --entry-point ${name}=PORT`;
     this.#workspace.reportClosed(source, `is not served on the entry point ${name}${rest}`);
   }
 
   #addEntryPoint(entryPoint: EntryPoint): void {
-    const { name, port, known } = entryPoint;
-    const naming = this.#routers.filter(({ entryPoints }) => entryPoints.includes(name));
+    const { name, port, declared } = entryPoint;
+    const explicitRouters = this.#routers.filter(({ entryPoints }) => entryPoints.includes(name));
     const isUdp = ({ source }: Router): boolean => source.kind === 'IngressRouteUDP';
-    const hasUdp = known?.isUdp ?? naming.some(isUdp);
+    const hasUdp = declared?.isUdp ?? explicitRouters.some(isUdp);
     const routers = this.#routers.filter((one) => isUdp(one) === hasUdp && isOn(one, entryPoint));
     if (this.#listeners.some((one) => one.port === port && (one.protocol === 'UDP') === hasUdp)) {
-      this.#refuse(
-        naming,
-        `on the entry point ${name}, because another has port ${String(port)}: pass a free port`,
-      );
+      const reason = `because another has port ${String(port)}: pass a free port`;
+      this.#refuse(explicitRouters, `on the entry point ${name}, ${reason}`);
       return;
     }
-    const http = routers.filter(({ source }) => source.kind === 'IngressRoute');
-    const streams = routers.filter(({ source }) => source.kind !== 'IngressRoute');
-    const plain = streams.filter(({ tls }) => !tls);
+    const http = routers.filter(isHttp);
+    const plainHttp = http.filter(({ tls }) => !tls);
+    const streams = routers.filter((one) => !isHttp(one));
+    const [plain, secure] = [streams.filter(({ tls }) => !tls), streams.filter(({ tls }) => tls)];
     if (hasTls(entryPoint, routers)) {
       this.#refuse(plain, `on the entry point ${name}, which has TLS: give it another entry point`);
       this.#addSecure(entryPoint, http);
-      this.#addServerNames(
-        entryPoint,
-        streams.filter(({ tls }) => tls),
-        http,
-      );
+      this.#addServerNames(entryPoint, secure, http);
     } else if (plain.length > 0) {
-      this.#refuse(
-        http.filter((one) => naming.includes(one)),
-        `on the entry point ${name}, whose connections a TCP route gets: give it another entry point`,
-      );
-      for (const router of plain) this.#placed.add(router);
+      const displaced = http.filter((one) => explicitRouters.includes(one));
+      const reason = 'whose connections a TCP route gets: give it another entry point';
+      this.#refuse(displaced, `on the entry point ${name}, ${reason}`);
+      for (const router of plain) this.#handled.add(router);
+      const fields = { port, protocol: hasUdp ? 'UDP' : 'TCP' } as const;
       for (const router of selectRouters(plain).values())
-        addStreamRoute(
-          router,
-          this.#gateway,
-          this.#addListener(name, { port, protocol: hasUdp ? 'UDP' : 'TCP' }),
-        );
-    } else if (!hasUdp)
-      this.#addHttp(
-        entryPoint,
-        http.filter(({ tls }) => !tls),
-      );
+        addStreamRoute(router, this.#gateway, this.#addListener(name, fields));
+    } else if (!hasUdp) this.#addHttp(entryPoint, plainHttp);
   }
 
   #refuse(routers: readonly Router[], reason: string): void {
     for (const router of routers) {
-      this.#placed.add(router);
+      this.#handled.add(router);
       this.#workspace.reportClosed(router.source, `is not served ${reason}`);
     }
   }
 
   /** A router without TLS is left out, or closed if it is unknown whether the entry point gives it TLS. */
   #addSecure(entryPoint: EntryPoint, all: readonly Router[]): void {
-    const { name, known } = entryPoint;
-    const routers = all.filter(({ tls }) => tls ?? known?.hasTls !== false);
+    const { name, declared } = entryPoint;
+    const routers = all.filter(({ tls }) => tls ?? declared?.hasTls !== false);
     for (const { source, entryPoints } of all.filter((one) => !routers.includes(one)))
       if (entryPoints.includes(name))
         this.#workspace.report(
           source,
-          `has no spec.tls, so Traefik serves only plain HTTP for it on the entry point ${name}, whose listener has TLS`,
+          `has no ${tlsFieldOf(source)}, so Traefik serves only plain HTTP for it on the entry point ${name}, whose listener has TLS`,
         );
     if (routers.length === 0) return;
     const { tls, blockers } = this.#terminate();
     const secured = routers.map((router) => {
-      this.#placed.add(router);
-      const copy = copyOf(withTlsOf(router, entryPoint), blockers);
+      this.#handled.add(router);
+      const secure = withTlsOf(router, entryPoint);
+      // What closes a router on this listener must leave it open on the others.
+      const copy = { ...secure, conversion: secure.conversion.fork(blockers) };
       if (!copy.tls)
         copy.conversion.close(
           router.source,
-          `has no spec.tls, unlike other routes of the entry point ${name}: add it, or list other entry points`,
+          `has no ${tlsFieldOf(router.source)}, unlike other routes of the entry point ${name}: add it, or list other entry points`,
         );
       return copy;
     });
@@ -195,16 +191,19 @@ export class GatewayBuilder {
 
   #addHttp(entryPoint: EntryPoint, routers: readonly Router[], tls?: Fields): void {
     const workspace = this.#workspace;
-    const { name, port, known } = entryPoint;
-    const { conversion, middlewares } = convertEntryPoint(known, workspace);
+    const { name, port, declared } = entryPoint;
+    const { conversion, middlewares } = convertEntryPoint(declared, workspace);
     const redirect =
-      known &&
-      redirectOf(known, conversion, (to) => this.#entryPoints.find((one) => one.name === to.name)?.port);
-    // The solver that replaces Traefik's attaches to this listener.
+      declared &&
+      redirectOf(declared, conversion, (to) => this.#entryPoints.find((one) => one.name === to.name)?.port);
+    // The HTTP-01 solver of cert-manager needs this listener, even if no router does.
     const isForChallenges = port === HTTP_PORT && dependentIssuers(workspace).length > 0;
     if (routers.length === 0 && !redirect && !isForChallenges) return;
     const listener = this.#addListener(name, { port, protocol: tls ? 'HTTPS' : 'HTTP', tls });
-    const all = [...routers, ...this.#foreignRouters(entryPoint)];
+    const internal = this.#internalRouters.filter(
+      (one) => isOn(one, entryPoint) && !withTlsOf(one, entryPoint).tls === !tls,
+    );
+    const all = [...routers, ...internal, ...this.#foreignRouters(entryPoint)];
     const rules = convertHttpRouters(redirect ? this.#withRedirect(all, redirect, listener) : all, {
       ...WITHOUT_POLICY,
       gateway: this.#gateway,
@@ -214,43 +213,33 @@ export class GatewayBuilder {
       policy: undefined,
       implementation: 'Traefik',
     });
-    for (const router of routers) this.#placed.add(router);
-    for (const rule of rules) this.#rules.push({ ...rule, sectionName: listener.name });
+    for (const router of routers) this.#handled.add(router);
+    for (const rule of rules) {
+      const listenerSet = tls && this.#terminate().listenerSetFor(rule.hostname, port);
+      this.#rules.push({
+        ...rule,
+        parent: listenerSet ?? { ...this.#gateway.metadata, sectionName: listener.name },
+      });
+    }
   }
 
-  #withRedirect(
-    routers: readonly HttpRouter[],
-    redirect: EntryPointRedirect,
-    listener: Listener,
-  ): readonly HttpRouter[] {
-    const { metadata } = this.#gateway;
-    const source = {
-      ...this.#gateway,
-      metadata: { ...metadata, name: `${metadata.name}-${listener.name}-redirect` },
-    };
+  #withRedirect(routers: readonly Router[], redirect: EntryPointRedirect, listener: Listener): Router[] {
+    const { namespace, name } = this.#gateway.metadata;
+    const source = { ...this.#gateway, metadata: { name: `${name}-${listener.name}-redirect`, namespace } };
     const hidesAll = redirect.priority === undefined && !redirect.exemptsChallenges;
     return [redirectRouter(redirect, source, this.#workspace), ...(hidesAll ? [] : routers)];
   }
 
-  #foreignRouters(entryPoint: EntryPoint): readonly HttpRouter[] {
-    const workspace = this.#workspace;
+  #foreignRouters(entryPoint: EntryPoint): readonly Router[] {
     // The listeners of an HTTPRoute decide its entry points.
-    return routersBesideIngressRoutes(workspace)
+    return this.#input.others
       .filter((one) => one.source.kind === 'HTTPRoute' || isOn(one, entryPoint))
       .map(({ source, guards, ...match }) => {
-        const conversion = new Conversion(workspace, {
-          namespace: source.metadata.namespace,
-          routeKind: 'HTTPRoute',
-        });
+        const { namespace } = source.metadata;
+        const conversion = new Conversion(this.#workspace, { namespace, routeKind: 'HTTPRoute' });
         if (guards.length > 0) conversion.blockers.add(source);
-        const rest = {
-          path: 'spec',
-          tls: undefined,
-          middlewares: [],
-          backends: { backendRefs: undefined },
-          plainPorts: [],
-        };
-        return { ...match, ...rest, source, conversion, foreign: guards.length > 0 ? 'restricted' : 'open' };
+        const foreign = guards.length > 0 ? 'restricted' : 'open';
+        return { ...match, ...WITHOUT_BACKENDS, path: 'spec', source, conversion, foreign };
       });
   }
 
@@ -259,10 +248,9 @@ export class GatewayBuilder {
     const { name, port } = entryPoint;
     const conditions = http.flatMap(({ alternatives }) => alternatives.flat());
     const hosts = new Set(conditions.flatMap(({ subject, value }) => (subject === 'host' ? value : [])));
-    for (const router of routers) this.#placed.add(router);
+    for (const router of routers) this.#handled.add(router);
     for (const [hostname, router] of selectRouters(routers))
-      if (hosts.has(hostname))
-        this.#refuse([router], `for ${hostname}, which an IngressRoute has: delete one`);
+      if (hosts.has(hostname)) this.#refuse([router], `for ${hostname}, which an HTTP route has: delete one`);
       else {
         reportPostgres(router, entryPoint);
         const fields = { port, protocol: 'TLS', hostname, tls: this.#streamTls(router) } as const;
@@ -278,15 +266,15 @@ export class GatewayBuilder {
   }
 
   #terminate(): Termination {
-    this.#termination ??= convertTermination(
-      this.#routers.flatMap((router) => [
-        router,
-        ...this.#entryPoints.filter((one) => isOn(router, one)).map((one) => withTlsOf(router, one)),
-      ]),
-      this.#gateway,
-      this.#workspace,
+    if (this.#termination) return this.#termination;
+    const routers = [...this.#routers, ...this.#internalRouters].flatMap((router) => [
+      router,
+      ...this.#entryPoints.filter((one) => isOn(router, one)).map((one) => withTlsOf(router, one)),
+    ]);
+    const ingresses = [...this.#input.sources, ...this.#input.others.map(({ source }) => source)].filter(
+      isIngress,
     );
-    return this.#termination;
+    return (this.#termination = convertTermination(routers, ingresses, this.#gateway, this.#workspace));
   }
 
   #addListener(wanted: string, fields: Omit<Listener, 'name'>): Listener {
@@ -296,21 +284,19 @@ export class GatewayBuilder {
     this.#listeners.push(listener);
     return listener;
   }
+}
 
-  #addHttpRoutes(originals: Map<string, string>): void {
-    for (const [source, rules] of Map.groupBy(this.#rules, (rule) => rule.source))
-      for (const name of addHttpRoutes(source, rules, this.#gateway, this.#workspace))
-        originals.set(name, describe(source));
-  }
+function tlsFieldOf(source: NamespacedObject): string {
+  return isIngress(source) ? 'annotation router.tls' : 'spec.tls';
 }
 
 /** A listener has TLS or not, whereas Traefik decides for each router. */
 function hasTls(entryPoint: EntryPoint, routers: readonly Router[]): boolean {
   const scheme = usualSchemeOf(entryPoint);
-  return routers.some(({ source, tls, entryPoints }) =>
-    tls
-      ? givesTls(entryPoint) || scheme === 'https' || (scheme === undefined && entryPoints.length > 0)
-      : source.kind === 'IngressRoute' && givesTls(entryPoint),
+  return routers.some((router) =>
+    router.tls
+      ? givesTls(entryPoint) || scheme === 'https' || (scheme === undefined && router.entryPoints.length > 0)
+      : isHttp(router) && givesTls(entryPoint),
   );
 }
 

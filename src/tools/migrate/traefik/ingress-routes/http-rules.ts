@@ -3,7 +3,7 @@
  * rules of one hostname. So each hostname gets every alternative that can match it, and the rest get a route without one.
  */
 
-import { Conversion, describe, type NamespacedObject, policyProblemOf } from '../../conversion.js';
+import { describe, type NamespacedObject, policyProblemOf } from '../../conversion.js';
 import {
   closedBy,
   type ConvertedRule,
@@ -12,14 +12,9 @@ import {
   type RuleListener,
 } from '../../convert-rule.js';
 import type { Match } from '../precedence.js';
-import { type Candidate, covers, inOrder, mayOverlap } from './order.js';
+import { covers, inOrder, mayOverlap } from './order.js';
 import type { Router } from './routers.js';
 import { type Selector, toSelector, withListMembers } from './selector.js';
-
-export interface HttpRouter extends Router {
-  /** Set for an Ingress or HTTPRoute of the same Traefik, which is not converted with the IngressRoutes. */
-  readonly foreign?: 'restricted' | 'open';
-}
 
 export interface HostRule {
   readonly source: NamespacedObject;
@@ -28,47 +23,38 @@ export interface HostRule {
   readonly converted: ConvertedRule;
 }
 
-interface Alternative extends Selector {
-  readonly router: HttpRouter;
-}
-
-interface Entry extends Candidate {
-  readonly router: HttpRouter;
-  readonly clients: readonly string[] | undefined;
-  readonly hostname: string | undefined;
+interface Entry extends Selector {
+  readonly router: Router;
   readonly isSegmentPrefix?: boolean;
-  /** Responds with this status in place of the router. */
+  /** The rule responds with this status in place of the router. */
   readonly refusal?: number;
 }
 
-/** A negated class other than that of a segment. */
+/** Matches a negated character class other than `[^/]`. */
 const EXCLUDING_CLASS = /\[\^(?!\/\])/;
 
-export function convertHttpRouters(
-  routers: readonly HttpRouter[],
-  listener: RuleListener,
-): readonly HostRule[] {
+export function convertHttpRouters(routers: readonly Router[], listener: RuleListener): readonly HostRule[] {
   const alternatives = routers.flatMap(alternativesOf).sort(byPriority);
   const rankOf = new Map(alternatives.map((one, rank) => [one, rank]));
   const named = Map.groupBy(alternatives, ({ hostname = '' }) => hostname);
   const unnamed = named.get('') ?? [];
   const convert = ruleConverter(listener);
-  return [...named].flatMap(([hostname, own]) => {
+  return [...named].flatMap(([hostname, ofHost]) => {
     const others = hostname === '' ? [] : unnamed.filter(({ hasHost }) => hasHost(hostname));
-    const all = [...own, ...others]
+    const all = [...ofHost, ...others]
       .sort((a, b) => (rankOf.get(a) ?? 0) - (rankOf.get(b) ?? 0))
       .map((one) => (hostname === '' ? withHostHeader(one) : one));
     const entries = withFallback(
       withListRefusals(reachable(all, hostname), convert).flatMap((one) => withSegmentPrefix(one, convert)),
     );
-    const { matches, takers } = inOrder(entries);
+    const { matches, misordered } = inOrder(entries);
     // As a pattern, a prefix of segments would only repeat the next entry.
     const placed = [...matches].filter(
       ([entry, match]) => entry.isSegmentPrefix !== true || match === entry.match,
     );
     return placed.map(([entry, match]) => {
       const { source, path, conversion } = entry.router;
-      const reason = takers.has(entry)
+      const reason = misordered.has(entry)
         ? 'would take requests from a route with a higher priority: shorten the patterns of its host'
         : (sharingProblem(entry, entries) ?? queryProblem(entry, entries, convert));
       if (reason === undefined) return { source, hostname, converted: convert(entry, match) };
@@ -79,7 +65,7 @@ export function convertHttpRouters(
 }
 
 /** Alternatives that differ only in their `ClientIP` are joined. */
-function alternativesOf(router: HttpRouter): readonly Alternative[] {
+function alternativesOf(router: Router): readonly Entry[] {
   const { source, path, conversion, tls } = router;
   const selectors = router.alternatives.flatMap(
     (conditions) =>
@@ -116,7 +102,7 @@ function alternativesOf(router: HttpRouter): readonly Alternative[] {
 }
 
 /** Traefik's order among equal priorities is undefined, so the router that seems to restrict more comes first. */
-function byPriority(a: Alternative, b: Alternative): number {
+function byPriority(a: Entry, b: Entry): number {
   const [first, second] = [a.router, b.router];
   if (first === second) return Number(a.clients !== undefined) - Number(b.clients !== undefined);
   if (first.priority !== second.priority) return first.priority > second.priority ? -1 : 1;
@@ -131,7 +117,7 @@ function titleOf({ source, path }: Router): string {
   return `${path} of ${describe(source)}`;
 }
 
-function withHostHeader(alternative: Alternative): Entry {
+function withHostHeader(alternative: Entry): Entry {
   const { match, hostPattern: value } = alternative;
   if (value === undefined) return alternative;
   const headers = [{ type: 'RegularExpression' as const, name: 'Host', value }, ...(match.headers ?? [])];
@@ -140,60 +126,64 @@ function withHostHeader(alternative: Alternative): Entry {
 
 /** Leaves out the entries that get no request, and reports those that get other requests than in Traefik. */
 function reachable(all: readonly Entry[], hostname: string): readonly Entry[] {
-  const host = hostname || 'other hosts';
   const kept: Entry[] = [];
-  const needed = new Set<Entry>();
+  const needed = new Map<Entry, Entry>();
   for (const entry of all) {
     const { router } = entry;
-    const hider = kept.find((higher) => higher.router.foreign !== 'open' && covers(higher, entry));
-    if (!router.foreign) {
-      const rivals = kept
-        .slice(0, hider && kept.indexOf(hider) + 1)
-        .filter((higher) => higher.router !== router && mayOverlap(higher, entry));
-      for (const higher of rivals) reportOverlap(higher, router, host);
-      for (const higher of rivals.filter((one) => one.router.foreign === 'restricted')) needed.add(higher);
-      if (hider && (entry.hostname ?? '') === hostname) reportHidden(router, hider.router, host);
+    const shadowing = kept.find((higher) => higher.router.foreign !== 'open' && covers(higher, entry));
+    const ahead = isConverted(router) ? kept.slice(0, shadowing && kept.indexOf(shadowing) + 1) : [];
+    for (const higher of ahead.filter((one) => one.router !== router && mayOverlap(one, entry))) {
+      // The requests for Traefik's dashboard must not reach a route with a lower priority.
+      if (higher.router.isInternal) needed.set(higher, { ...higher, router, refusal: 404 });
+      else reportOverlap(higher, entry, hostname);
+      if (higher.router.foreign === 'restricted') needed.set(higher, higher);
     }
-    if (!hider) kept.push(entry);
+    if (!shadowing) kept.push(entry);
+    else if ((entry.hostname ?? '') === hostname) reportHidden(router, shadowing.router, hostname);
   }
-  reportSharedHost(
-    kept.map(({ router }) => router),
-    hostname,
-  );
-  return kept.filter((entry) => !entry.router.foreign || needed.has(entry));
+  reportSharedHost(kept, hostname);
+  return kept.flatMap((entry) => (isConverted(entry.router) ? entry : (needed.get(entry) ?? [])));
 }
 
-/** A host has one address, so the routes that are converted in another run or for another Gateway must share it. */
-function reportSharedHost(routers: readonly HttpRouter[], hostname: string): void {
-  const own = routers.find(({ foreign, redirect }) => !foreign && !redirect);
-  if (!own || hostname === '') return;
-  const { workspace } = own.conversion;
-  const { hasOwnAddress } = workspace.settings;
-  for (const { source } of routers.filter(({ foreign }) => foreign)) {
-    const isIngress = source.kind === 'Ingress';
-    const fix = hasOwnAddress
-      ? `pass --gateway-class trickster${isIngress ? ' to this run and to that for the Ingresses' : ''}`
-      : 'convert the Ingresses to the same class';
-    const message = `shares ${hostname} with ${describe(own.source)}, whose new Gateway does not serve it: ${fix}`;
-    if (hasOwnAddress) workspace.reportClosed(source, message);
-    else if (isIngress) workspace.report(source, message);
+function isConverted({ foreign, isInternal }: Router): boolean {
+  return !foreign && !isInternal;
+}
+
+/** A host has one address, so the routes that are converted for another Gateway must share it. */
+function reportSharedHost(entries: readonly Entry[], hostname: string): void {
+  const converted = entries.find(({ router }) => isConverted(router) && !router.redirect)?.router;
+  if (!converted || hostname === '') return;
+  const { workspace } = converted.conversion;
+  for (const { source } of entries.map(({ router }) => router).filter(({ foreign }) => foreign)) {
+    const problem = `shares ${hostname} with ${describe(converted.source)}, whose new Gateway does not serve it`;
+    if (source.kind !== 'HTTPRoute')
+      workspace.reportClosed(
+        source,
+        `${problem}: if one Traefik serves both, add its Deployment to the input`,
+      );
+    else if (workspace.settings.hasOwnAddress)
+      workspace.reportClosed(source, `${problem}: pass --gateway-class trickster`);
   }
 }
 
-function reportHidden(router: Router, hider: Router, host: string): void {
-  if ((hider.source === router.source && hider.path === router.path) || hider.redirect) return;
+function reportHidden(router: Router, shadowing: Router, host: string): void {
+  if ((shadowing.source === router.source && shadowing.path === router.path) || shadowing.redirect) return;
+  if (!isConverted(router)) return;
   const { source, path, conversion } = router;
-  const message = `${path} loses requests on ${host} to ${titleOf(hider)}, which comes first`;
-  if (hider.conversion.blockers.size === 0) conversion.workspace.report(source, message);
+  const message = `${path} loses requests on ${host || 'other hosts'} to ${titleOf(shadowing)}, which comes first`;
+  if (shadowing.conversion.blockers.size === 0) conversion.workspace.report(source, message);
   else conversion.workspace.reportClosed(source, `${message} and is closed: fix that first`);
 }
 
-function reportOverlap({ router: higher, clients }: Entry, lower: Router, host: string): void {
+function reportOverlap(winner: Entry, { router: lower, hostPattern }: Entry, host: string): void {
+  const { router: higher, clients } = winner;
+  // Traefik's order is undefined for the rare name that two different host patterns match.
+  const sharesHosts = !hostPattern || !winner.hostPattern || hostPattern === winner.hostPattern;
   const { workspace } = lower.conversion;
   if (higher.foreign === 'restricted')
     workspace.reportClosed(
       higher.source,
-      `may restrict requests that ${describe(lower.source)} would get on ${host}, so they are closed: add its converted rules to the new Gateway, and delete the closed ones`,
+      `may restrict requests that ${describe(lower.source)} would get on ${host || 'other hosts'}, so they are closed: add its converted rules to the new Gateway, and delete the closed ones`,
     );
   else if (higher.foreign)
     workspace.report(
@@ -205,10 +195,10 @@ function reportOverlap({ router: higher, clients }: Entry, lower: Router, host: 
       higher.source,
       `${higher.path}.match has a ClientIP, so other clients get 403 instead of ${titleOf(lower)}: join both in a policy with authentication.satisfy, or use two hostnames`,
     );
-  else if (higher.priority === lower.priority)
+  else if (higher.priority === lower.priority && sharesHosts)
     workspace.report(
       lower.source,
-      `${lower.path} now always loses to ${titleOf(higher)}, which has the same priority`,
+      `${lower.path} has the same priority as ${titleOf(higher)}, which now gets the requests that both match`,
     );
 }
 
@@ -282,17 +272,12 @@ type RuleConverter = (entry: Entry, match: Match) => ConvertedRule;
 
 /** A router without a host has the same rule on many hostnames, so each rule is converted once. */
 function ruleConverter(listener: RuleListener): RuleConverter {
-  const known = new Map<string, ConvertedRule>();
+  const cache = new Map<string, ConvertedRule>();
   return (entry, match) => {
-    const key = JSON.stringify([
-      titleOf(entry.router),
-      entry.router.source.apiVersion,
-      entry.clients,
-      entry.refusal,
-      match,
-    ]);
-    const converted = known.get(key) ?? convertEntry(entry, match, listener);
-    known.set(key, converted);
+    const { router, clients, refusal } = entry;
+    const key = JSON.stringify([titleOf(router), router.source.apiVersion, clients, refusal, match]);
+    const converted = cache.get(key) ?? convertEntry(entry, match, listener);
+    cache.set(key, converted);
     return converted;
   };
 }
@@ -306,27 +291,18 @@ function convertEntry(
   if (refusal !== undefined)
     return { rule: { matches }, policies: [{ answer: { status: refusal } }], guards: [], isClosed: false };
   const { source, path, middlewares, backends, conversion: common } = router;
-  const conversion = new Conversion(common.workspace, common.target);
-  for (const blocker of [...common.blockers, ...listener.conversion.blockers])
-    conversion.blockers.add(blocker);
+  const conversion = common.fork(listener.conversion.blockers);
   if (clients) {
     const list = { ipACL: { allow: clients, default: 'deny', source: 'peer' } };
     const problem = policyProblemOf(list);
     if (problem === undefined) conversion.addPolicy(list);
     else conversion.close(source, `${path}.match has an invalid ClientIP: ${problem}`);
   }
-  for (const policy of common.policies) conversion.addPolicy(policy);
   const requestRedirect = router.redirect?.(match.method);
   const converted = convertSteps(
     { matches, ...(requestRedirect && { filters: [{ type: 'RequestRedirect', requestRedirect }] }) },
     { route: source, path, conversion },
-    {
-      listener,
-      middlewares,
-      matches,
-      settings: { ...backends },
-      inherited: [],
-    },
+    { listener, middlewares, matches, settings: { ...backends }, inherited: [] },
   );
   const guards = converted.guards.filter((guard) => guard !== NO_BACKEND || !backends.backendRefs);
   return { ...converted, guards, counters: path };

@@ -3,15 +3,13 @@
  * longest, then prefixes. Where that order differs, a match becomes a pattern that is longer than those it outranks.
  */
 
-import { isPattern, type Match, precedes } from '../precedence.js';
+import { isPattern, type Match, PADDING, precedes } from '../precedence.js';
 import { compileUsable, type Paths } from './selector.js';
 
 export interface Candidate {
   readonly match: Match;
   readonly paths: Paths;
 }
-
-const PADDING = '(?:)';
 
 /** Two candidates count as overlapping unless they are known not to. */
 export function mayOverlap(a: Candidate, b: Candidate): boolean {
@@ -45,9 +43,9 @@ export function covers(outer: Candidate, inner: Candidate): boolean {
  */
 export function inOrder<C extends Candidate>(
   candidates: readonly C[],
-): { readonly matches: ReadonlyMap<C, Match>; readonly takers: ReadonlySet<C> } {
+): { readonly matches: ReadonlyMap<C, Match>; readonly misordered: ReadonlySet<C> } {
   const matches = new Map<C, Match>();
-  const takers = new Set<C>();
+  const misordered = new Set<C>();
   const current = (one: C): Match => matches.get(one) ?? one.match;
   const withPattern = ({ match }: C, value: string): Match => ({
     ...match,
@@ -68,7 +66,7 @@ export function inOrder<C extends Candidate>(
     const missing = Math.max(...lengths) + 1 - one.paths.pattern.length;
     const pattern = one.paths.pattern + PADDING.repeat(Math.max(0, Math.ceil(missing / PADDING.length)));
     if (compileUsable(pattern)) matches.set(one, withPattern(one, pattern));
-    else for (const other of ahead) takers.add(other);
+    else for (const other of ahead) misordered.add(other);
   }
-  return { matches: new Map(candidates.map((one) => [one, current(one)])), takers };
+  return { matches: new Map(candidates.map((one) => [one, current(one)])), misordered };
 }

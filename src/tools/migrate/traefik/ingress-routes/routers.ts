@@ -1,13 +1,16 @@
 /** Reads each route of an IngressRoute, IngressRouteTCP or IngressRouteUDP as one of Traefik's routers. */
 
 import type { HttpRouteRule } from '../../../../control-plane/apis/gateway/http-route.js';
-import {
-  type MatchAlternatives,
-  type MatchSyntax,
-  parseTraefikMatch,
-} from '../../../../shared/formats/http/traefik-match.js';
+import { type MatchAlternatives, parseTraefikMatch } from '../../../../shared/formats/http/traefik-match.js';
 import { recordsOf } from '../../../../shared/util/is-record.js';
-import { Conversion, type NamespacedObject, type SourceObject, type Workspace } from '../../conversion.js';
+import {
+  Conversion,
+  describe,
+  type Fields,
+  type NamespacedObject,
+  type SourceObject,
+  type Workspace,
+} from '../../conversion.js';
 import type { ServicePort } from '../../service-tls.js';
 import { SpecReader } from '../../spec-reader.js';
 import { type Installation, INTERNAL_ENTRY_POINT } from '../installation/installations.js';
@@ -16,75 +19,97 @@ import { type Backends, convertServices, refusesNamespace } from './services.js'
 
 export interface Router {
   readonly source: NamespacedObject;
-  /** Such as `spec.routes[0]`. */
+  /** The field that defines the router, such as `spec.routes[0]`. */
   readonly path: string;
-  /** Empty for all of them. */
+  /** An empty list stands for the default entry points. */
   readonly entryPoints: readonly string[];
   readonly tls: RouterTls | undefined;
-  /** The highest wins. */
+  /** The router with the highest priority wins. */
   readonly priority: number;
   readonly alternatives: MatchAlternatives;
   readonly middlewares: readonly SourceObject[];
   readonly backends: Backends;
   /** The backends that Traefik reaches without TLS. */
   readonly plainPorts: readonly ServicePort[];
-  /** Set for the redirect of an entry point, whose status depends on the method. */
+  /** The router is the redirect of an entry point, whose status depends on the method. */
   readonly redirect?: (method: string | undefined) => Redirect;
-  /** What its backends need, and the objects that close it. */
+  /** Marks a router that may belong to the same Traefik, but is not converted to this Gateway. */
+  readonly foreign?: 'restricted' | 'open';
+  /** The router leads to Traefik's dashboard or API, so it is not converted. */
+  readonly isInternal?: boolean;
+  /** Holds the policies for the backends, and the objects that close the router. */
   readonly conversion: Conversion;
 }
 
 type Redirect = NonNullable<NonNullable<HttpRouteRule['filters']>[number]['requestRedirect']>;
 
 interface RouterTls {
-  readonly secretName: string | undefined;
-  readonly resolver: string | undefined;
+  readonly secretName?: string | undefined;
+  readonly resolver?: string | undefined;
   readonly isPassthrough: boolean;
-  /** Names a TLSOption that may refuse handshakes. */
+  /** The router names a TLSOption that may refuse handshakes. */
   readonly hasClosingOption: boolean;
 }
 
+export const LEFT_OUT = "a route for Traefik's own dashboard or API is left out";
+const AS_VERSION_2 = 'is read in the syntax of version 2: if Traefik 3 does not serve it, delete the route';
+const SYNTAXES = ['v2', 'v3'] as const;
 const EVERY_REQUEST: MatchAlternatives = [[]];
+
+export function isHttp({ conversion }: Pick<Router, 'conversion'>): boolean {
+  return conversion.target.routeKind === 'HTTPRoute';
+}
 
 export function isIngressRoute(source: SourceObject): boolean {
   return isOfTraefik(source) && /^IngressRoute(?:TCP|UDP)?$/.test(source.kind);
 }
 
+/** Whether every route of an IngressRoute leads to Traefik's dashboard or API. */
+export function servesOnlyTraefik({ spec }: SourceObject): boolean {
+  const routes = recordsOf(spec['routes']);
+  return routes.length > 0 && routes.every(isInternal);
+}
+
+/** noop@internal is no part of Traefik's API: it serves the routes whose Middlewares respond. */
+function isInternal({ services }: Fields): boolean {
+  const names = recordsOf(services).map(({ name }) => String(name));
+  return names.length > 0 && names.every((name) => /^(?!noop@).*@internal$/.test(name));
+}
+
 export function readRouters(
   source: SourceObject,
   workspace: Workspace,
-  traefik: Installation | undefined,
+  traefik?: Installation,
 ): readonly Router[] {
-  const { namespace } = source.metadata;
-  const isHttp = source.kind === 'IngressRoute';
-  const streamKind = source.spec['tls']
-    ? 'TLSRoute'
-    : source.kind === 'IngressRouteTCP'
-      ? 'TCPRoute'
-      : 'UDPRoute';
-  const target = { namespace, routeKind: isHttp ? 'HTTPRoute' : streamKind };
-  const common = new Conversion(workspace, target);
-  const head = SpecReader.read(source, common, (spec) => readHead(spec, traefik));
+  const { kind, spec } = source;
+  const streamKind = spec['tls'] ? 'TLSRoute' : kind === 'IngressRouteTCP' ? 'TCPRoute' : 'UDPRoute';
+  const target = {
+    namespace: source.metadata.namespace,
+    routeKind: kind === 'IngressRoute' ? 'HTTPRoute' : streamKind,
+  };
+  const routes = recordsOf(source.spec['routes']);
+  if (routes.some(isInternal)) workspace.report(source, LEFT_OUT);
+  else if (routes.length === 0) workspace.report(source, 'spec has no routes');
+  // The problems of an internal route need no fix, so they go to a workspace that is discarded.
+  const trial = new Conversion(routes.some(isInternal) ? workspace.trial() : workspace, target);
+  const common = servesOnlyTraefik(source) ? trial : new Conversion(workspace, target);
+  const head = SpecReader.read(source, common, (reader) => readHead(reader, traefik));
   if (!head) return [];
   if (isOfOldGroup(source)) checkOldGroup(source, common);
-  const routes = recordsOf(source.spec['routes']);
   const lastWithMatch = new Map(routes.map(({ match }, index) => [match, index]));
   return routes.map((fields, index) => {
     const path = `spec.routes[${String(index)}]`;
-    const conversion = new Conversion(workspace, target);
-    for (const blocker of common.blockers) conversion.blockers.add(blocker);
+    const conversion = (isInternal(fields) ? trial : common).fork();
     if (lastWithMatch.get(fields['match']) !== index)
       conversion.close(
         source,
         `${path} has the match of a later route, which replaces it in Traefik: delete one`,
       );
-    const route = SpecReader.read(
-      { ...source, spec: fields },
-      conversion,
-      (spec) => readRoute(spec, traefik),
-      path,
-    );
-    return { source, path, conversion, ...head, ...route };
+    const read = (reader: SpecReader) => readRoute(reader, traefik);
+    const route = SpecReader.read({ ...source, spec: fields }, conversion, read, path);
+    for (const middleware of isInternal(fields) ? route.middlewares : [])
+      workspace.used.add(describe(middleware));
+    return { source, path, conversion, ...head, ...route, isInternal: isInternal(fields) };
   });
 }
 
@@ -98,17 +123,15 @@ function checkOldGroup(source: SourceObject, conversion: Conversion): void {
 }
 
 /** Returns undefined if no listener gets the routes. */
-function readHead(
+export function readHead(
   spec: SpecReader,
-  traefik: Installation | undefined,
+  traefik?: Installation,
 ): Pick<Router, 'entryPoints' | 'tls'> | undefined {
   spec.skip('ingressClassName');
-  const routes = spec.children('routes');
-  for (const route of routes) route.skipAll();
-  if (routes.length === 0) spec.differs('', 'has no routes');
-  const named = spec.texts('entryPoints');
-  const entryPoints = named.filter((name) => name !== INTERNAL_ENTRY_POINT);
-  if (named.length > 0 && entryPoints.length === 0) {
+  for (const route of spec.children('routes')) route.skipAll();
+  const listed = spec.texts('entryPoints');
+  const entryPoints = listed.filter((name) => name !== INTERNAL_ENTRY_POINT);
+  if (listed.length > 0 && entryPoints.length === 0) {
     spec.skipAll();
     spec.differs('entryPoints', "has only Traefik's internal entry point, so the routes are not converted");
     return undefined;
@@ -162,9 +185,9 @@ export function checkTlsOption(spec: SpecReader): void {
   else clientAuth?.reject('', 'is not converted: serve its hosts on a Gateway with spec.tls.frontend');
 }
 
-function readRoute(
+export function readRoute(
   route: SpecReader,
-  traefik: Installation | undefined,
+  traefik?: Installation,
 ): Pick<Router, 'priority' | 'alternatives' | 'middlewares' | 'backends' | 'plainPorts'> {
   const { kind } = route.source;
   route.skip('observability');
@@ -172,37 +195,31 @@ function readRoute(
   const match = route.text('match') ?? '';
   const priority = route.number('priority') ?? 0;
   const isCatchAll = kind === 'IngressRouteTCP' && /^\s*HostSNI\(.\*.\)\s*$/i.test(match);
-  const middlewareKind = kind === 'IngressRoute' ? 'Middleware' : 'MiddlewareTCP';
   return {
     priority: priority === 0 ? (isCatchAll ? -1 : Buffer.byteLength(match)) : priority,
     alternatives: kind === 'IngressRouteUDP' ? EVERY_REQUEST : alternativesOf(route, match),
-    middlewares: route.children('middlewares').flatMap((link) => {
-      const middleware = followLink(link, middlewareKind);
-      // Only for HTTP does Traefik also check a name such as `shop-login@kubernetescrd`.
-      refusesNamespace(link, traefik, kind === 'IngressRoute' ? middleware?.metadata.namespace : undefined);
-      return middleware ?? [];
-    }),
+    middlewares: readMiddlewares(route, traefik),
     ...convertServices(route, traefik),
   };
 }
 
+export function readMiddlewares(route: SpecReader, traefik?: Installation): readonly SourceObject[] {
+  return route.children('middlewares').flatMap((link) => {
+    const middleware = followLink(link, isHttp(route) ? 'Middleware' : 'MiddlewareTCP');
+    // Only for HTTP does Traefik also check a name such as `shop-login@kubernetescrd`.
+    refusesNamespace(link, traefik, isHttp(route) ? middleware?.metadata.namespace : undefined);
+    return middleware ?? [];
+  });
+}
+
 function alternativesOf(route: SpecReader, match: string): MatchAlternatives {
-  const given = route.text('syntax');
-  const isOfVersion2 = isOfOldGroup(route.source);
-  const syntax: MatchSyntax | undefined = isOfVersion2
-    ? 'v2'
-    : given === 'v2' || given === 'v3'
-      ? given
-      : undefined;
+  const declared = SYNTAXES.find((one) => one === route.text('syntax'));
+  const syntax = isOfOldGroup(route.source) ? 'v2' : declared;
   const parsed = parseTraefikMatch(match, syntax);
   if ('problem' in parsed) {
     route.reject('match', `${parsed.problem}, so it may match every request: correct it`);
     return EVERY_REQUEST;
   }
-  if (syntax === undefined && parsed.syntax === 'v2')
-    route.differs(
-      'match',
-      'is read in the syntax of version 2: if Traefik 3 does not serve it, delete the route',
-    );
+  if (syntax === undefined && parsed.syntax === 'v2') route.differs('match', AS_VERSION_2);
   return parsed.alternatives;
 }

@@ -6,23 +6,20 @@
 import { GATEWAY_GROUP } from '../../../../control-plane/apis/groups.js';
 import { textPrefixPattern } from '../../../../shared/formats/http/text-prefix.js';
 import type { MatchCondition } from '../../../../shared/formats/http/traefik-match.js';
-import {
-  checkRe2Syntax,
-  compileWholeText,
-  type WholeTextRegex,
-} from '../../../../shared/formats/regex/metered-regex.js';
+import { compileWholeText, type WholeTextRegex } from '../../../../shared/formats/regex/metered-regex.js';
 import { MAX_PATTERN_SIZE, rejectHugePattern } from '../../../../shared/formats/regex/pattern-size.js';
 import { compact, type Fields, nonEmpty, problemOf } from '../../conversion.js';
 import { escapeRegex, literalStartOf, replaceAnchors, toWholeText } from '../../regex-snippets.js';
-import type { Match } from '../precedence.js';
+import { type Match, MAX_PATTERN_LENGTH } from '../precedence.js';
+import { hasRe2Syntax } from '../route-matches.js';
 
 export interface Selector {
-  /** Set if it has only this host. */
+  /** The only host that the selector matches, if it has only one. */
   readonly hostname: string | undefined;
-  /** Otherwise, the pattern of its `Host` headers. Undefined for every host. */
+  /** The pattern for the `Host` header of a selector with several hosts. Without one, every host matches. */
   readonly hostPattern: string | undefined;
   readonly hasHost: (hostname: string) => boolean;
-  /** Without the host. */
+  /** The match has every condition but the host. */
   readonly match: Match;
   readonly paths: Paths;
   /** The networks of a `ClientIP` matcher. */
@@ -33,12 +30,11 @@ export interface Paths {
   readonly type: 'exact' | 'prefix' | 'regex';
   /** All paths start with this text. */
   readonly start: string;
-  /** Matches exactly these paths, as a whole. */
+  /** The pattern matches these paths and no others. */
   readonly pattern: string;
   readonly has: (path: string) => boolean;
 }
 
-const MAX_PATTERN_LENGTH = 1024;
 const HOSTNAME = /^(?![\d.]+$)(?=.{1,253}$)[a-z\d](?:[a-z\d-]*[a-z\d])?(?:\.[a-z\d](?:[a-z\d-]*[a-z\d])?)*$/;
 /** Requests have these characters escaped, and never have these segments. */
 const IRREGULAR_PATH = /[^\w/.~!$&'()*+,;=:@-]|(?<=\/)(?:\/|\.\.?\/)/;
@@ -97,7 +93,7 @@ export function compileUsable(pattern: string): WholeTextRegex | undefined {
   }
 }
 
-/** The rest of a sentence that names the fix. */
+/** Returns the problem and its fix, as the end of a sentence about the matcher. */
 function problemWith(condition: MatchCondition, all: readonly MatchCondition[]): string | undefined {
   const { subject, type, value, isNegated } = condition;
   if (/\{\{|\$\{\w/.test(value)) return 'has a placeholder: render the files first';
@@ -136,13 +132,9 @@ function fieldProblem(condition: MatchCondition, all: readonly MatchCondition[])
 
 function isRe2(pattern: string): boolean {
   // An open `\Q` would quote what is appended to the pattern.
-  if (pattern.includes('\\Q') || !compileUsable(toWholeText(pattern, '(?s:.*)'))) return false;
-  try {
-    checkRe2Syntax(pattern);
-    return true;
-  } catch {
-    return false;
-  }
+  return (
+    !pattern.includes('\\Q') && !!compileUsable(toWholeText(pattern, '(?s:.*)')) && hasRe2Syntax(pattern)
+  );
 }
 
 /** Keeps the regular start of a path. */
@@ -159,7 +151,7 @@ function valueMatchOf({ subject, type, name, value }: MatchCondition): Fields {
   return { type: 'RegularExpression', name, value: pattern };
 }
 
-/** One pattern for the texts that meet all conditions. If that is too large, it stands for every text. */
+/** Returns one pattern for the texts that meet all conditions, or `.*` if that pattern is too large. */
 function joined(
   conditions: readonly MatchCondition[],
   patternOf: (condition: MatchCondition) => string,

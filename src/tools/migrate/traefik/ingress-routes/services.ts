@@ -7,15 +7,16 @@ import { addServiceTls, type BackendTls, type ServicePort, SKIP_VERIFY } from '.
 import { SpecReader } from '../../spec-reader.js';
 import { durationOf, toMilliseconds } from '../installation/entry-point-settings.js';
 import type { Installation } from '../installation/installations.js';
-import { follow, followLink } from '../references.js';
+import { missingPermission } from '../installation/selection.js';
+import { follow, followLink, isIngress } from '../references.js';
 
 export interface Backends {
-  readonly backendRefs: readonly Fields[] | undefined;
+  readonly backendRefs?: readonly Fields[] | undefined;
   readonly sessionPersistence?: Fields | undefined;
 }
 
 interface Backend extends ServicePort {
-  /** Of the requests of the list that it is in. */
+  /** The backend's fraction of the requests to its list. */
   readonly share: number;
   readonly isH2c: boolean;
   readonly session: Fields | undefined;
@@ -23,7 +24,7 @@ interface Backend extends ServicePort {
 
 /** The state of reading one route's services. */
 interface Walk {
-  /** Bounds the Services that TraefikServices lead to, together with the depth. */
+  /** The count and the depth limit the Services that TraefikServices lead to. */
   count: number;
   readonly traefik: Installation | undefined;
   readonly plainPorts: ServicePort[];
@@ -32,13 +33,14 @@ interface Walk {
 const MAX_BACKENDS = 16;
 const MAX_DEPTH = 4;
 const MAX_WEIGHT = 1_000_000;
+const TOO_DEEP = `is in a cycle, or exceeds ${String(MAX_DEPTH)} levels or ${String(MAX_BACKENDS)} Services`;
 const HTTPS_PORT = 443;
 const WITHOUT_HTTP2 =
   'gets HTTP/1.1 over TLS, where Traefik also offers HTTP/2: for gRPC, set backends.protocol: http2 in a TricksterTrafficPolicy on the Service';
 
 export function convertServices(
   route: SpecReader,
-  traefik: Installation | undefined,
+  traefik?: Installation,
 ): { readonly backends: Backends; readonly plainPorts: readonly ServicePort[] } {
   const walk: Walk = { count: 0, traefik, plainPorts: [] };
   return { backends: toBackendRefs(route, readList(route, 0, walk)), plainPorts: walk.plainPorts };
@@ -46,20 +48,17 @@ export function convertServices(
 
 function toBackendRefs(route: SpecReader, backends: readonly Backend[]): Backends {
   const { conversion, source } = route;
-  const { namespace: own, routeKind } = conversion.target;
+  const { namespace: routeNamespace, routeKind } = conversion.target;
   if (backends.some(({ isH2c }) => isH2c)) {
     if (backends.every(({ isH2c }) => isH2c)) route.addPolicy({ backends: { protocol: 'http2' } });
     else route.reject('services', 'mix h2c with other schemes: set appProtocol on the Services instead');
   }
   const weights = toWeights(backends.map(({ share }) => share));
+  const from = { group: GATEWAY_GROUP, kind: routeKind, namespace: routeNamespace };
   const backendRefs = backends.map(({ namespace, name, port }, index) => {
-    conversion.workspace.grant(
-      source,
-      { group: GATEWAY_GROUP, kind: routeKind, namespace: own },
-      { namespace, name },
-    );
+    conversion.workspace.grant(source, from, { namespace, name });
     const weight = backends.length > 1 ? weights[index] : undefined;
-    return compact({ name, namespace: namespace === own ? undefined : namespace, port, weight });
+    return compact({ name, namespace: namespace === routeNamespace ? undefined : namespace, port, weight });
   });
   const result = {
     backendRefs: nonEmpty(backendRefs),
@@ -68,10 +67,10 @@ function toBackendRefs(route: SpecReader, backends: readonly Backend[]): Backend
   const problem = problemOf('HTTPRoute', `${GATEWAY_GROUP}/v1`, { rules: [result] });
   if (problem === undefined) return result;
   route.reject('services', `are not converted, because in a route ${problem}`);
-  return { backendRefs: undefined };
+  return {};
 }
 
-/** The smallest whole numbers with these shares, or an approximation. */
+/** Returns the smallest whole weights with these shares, or an approximation. */
 function toWeights(shares: readonly number[]): readonly number[] {
   const fits = (total: number): boolean =>
     shares.every((share) => Math.abs(share * total - Math.round(share * total)) < 1e-9);
@@ -81,7 +80,7 @@ function toWeights(shares: readonly number[]): readonly number[] {
 }
 
 function readList(owner: SpecReader, depth: number, walk: Walk): readonly Backend[] {
-  const services = owner.children('services');
+  const services = isIngress(owner.source) ? [owner.section('backend')] : owner.children('services');
   const weights = services.map((service) => service.number('weight') ?? 1);
   const total = weights.reduce((sum, weight) => sum + weight, 0);
   if (total <= 0) {
@@ -103,14 +102,10 @@ function readService(service: SpecReader, depth: number, walk: Walk): readonly B
   // noop@internal has no servers, and serves routes whose Middlewares respond.
   if (name === 'noop@internal' || refusesNamespace(service, walk.traefik)) service.skipAll();
   else if (name.endsWith('@internal')) service.reject('', `is ${name}, a part of Traefik: delete the route`);
-  else if (depth > MAX_DEPTH || ++walk.count > MAX_BACKENDS * 2)
-    service.reject(
-      '',
-      `is in a cycle, or exceeds ${String(MAX_DEPTH)} levels or ${String(MAX_BACKENDS)} Services`,
-    );
+  else if (depth > MAX_DEPTH || ++walk.count > MAX_BACKENDS * 2) service.reject('', TOO_DEEP);
   else if (kind === 'TraefikService') return readTraefikService(service, depth + 1, walk);
   else if (kind === 'Service') return readPort(service, name, walk);
-  else service.reject('', 'must be a Service or a TraefikService');
+  else service.reject('', `must be a Service${isIngress(service.source) ? '' : ' or a TraefikService'}`);
   return [];
 }
 
@@ -140,22 +135,20 @@ function readPort(service: SpecReader, name: string, walk: Walk): readonly Backe
   const namespace = service.text('namespace') ?? service.source.metadata.namespace;
   service.conversion.require(service.source, 'Service', { namespace, name });
   checkExternalName(service, `${namespace}/${name}`, walk);
-  const given = service.scalar('port') ?? '';
-  const known = workspace.cluster.Service.get(`${namespace}/${name}`)?.spec.ports.find(
-    (one) => one.name === given || String(one.port) === given,
+  const portText = service.scalar('port') ?? '';
+  const servicePort = workspace.cluster.Service.get(`${namespace}/${name}`)?.spec.ports.find(
+    (one) => one.name === portText || String(one.port) === portText,
   );
-  const port = /^\d+$/.test(given) ? Number(given) : known?.port;
+  const port = /^\d+$/.test(portText) ? Number(portText) : servicePort?.port;
   if (port === undefined) {
-    service.reject(
-      '',
-      `needs the number of the port "${given}": add Service ${namespace}/${name} to the input`,
-    );
+    const fix = `add Service ${namespace}/${name} to the input`;
+    service.reject('', `needs the number of the port "${portText}": ${fix}`);
     return [];
   }
   service.drop('nativeLB', 'nodePortLB', 'healthCheck', 'passiveHealthCheck', 'terminationDelay');
   const backend = { namespace, name, port, share: 1 };
   if (target.routeKind !== 'HTTPRoute') return [{ ...backend, isH2c: false, session: undefined }];
-  const scheme = schemeOf(service, backend, known?.name);
+  const scheme = schemeOf(service, backend, servicePort?.name);
   readTransport(service, scheme === 'https' ? backend : undefined, walk.traefik);
   if (scheme !== 'https') walk.plainPorts.push(backend);
   readBalancing(service);
@@ -164,11 +157,13 @@ function readPort(service: SpecReader, name: string, walk: Walk): readonly Backe
 
 function checkExternalName(service: SpecReader, id: string, { traefik }: Walk): void {
   const type = service.conversion.workspace.cluster.Service.get(id)?.spec.type;
-  if (type === 'ExternalName' && traefik?.lacks.includes('allowExternalNameServices'))
-    service.reject(
-      '',
-      'is of type ExternalName, which Traefik refuses without --providers.kubernetesCRD.allowExternalNameServices: delete the route, or add that argument to the input',
-    );
+  const setting = missingPermission('allowExternalNameServices', service.source, traefik);
+  if (type === 'ExternalName' && setting)
+    service.reject('', `is of type ExternalName, ${refusedWithout(setting)}`);
+}
+
+function refusedWithout(setting: string): string {
+  return `which Traefik refuses without --${setting}: delete the route, or add that argument to the input`;
 }
 
 /** Rejects a reference that Traefik is known to refuse. By default, `namespace` is the one that `link` names. */
@@ -177,25 +172,21 @@ export function refusesNamespace(
   traefik: Installation | undefined,
   namespace = link.text('name')?.includes('@') ? undefined : link.text('namespace'),
 ): boolean {
-  if (!namespace || namespace === link.source.metadata.namespace) return false;
-  if (link.source.lacksNamespace || !traefik?.lacks.includes('allowCrossNamespace')) return false;
-  link.reject(
-    '',
-    `refers to namespace ${namespace}, which Traefik refuses without --providers.kubernetesCRD.allowCrossNamespace: delete the route, or add that argument to the input`,
-  );
+  const { source } = link;
+  if (!namespace || namespace === source.metadata.namespace || source.lacksNamespace || isIngress(source))
+    return false;
+  const setting = missingPermission('allowCrossNamespace', source, traefik);
+  if (!setting) return false;
+  link.reject('', `refers to namespace ${namespace}, ${refusedWithout(setting)}`);
   return true;
 }
 
 /** `portName` is undefined if the Service is not in the input. */
-function schemeOf(
-  service: SpecReader,
-  { namespace, name, port }: ServicePort,
-  portName: string | undefined,
-): string {
-  const given = service.text('scheme');
-  if (given !== undefined) {
-    if (!['http', 'https', 'h2c'].includes(given)) service.reject('scheme', 'must be http, https or h2c');
-    return given;
+function schemeOf(service: SpecReader, { namespace, name, port }: ServicePort, portName?: string): string {
+  const scheme = service.text('scheme');
+  if (scheme !== undefined) {
+    if (!['http', 'https', 'h2c'].includes(scheme)) service.reject('scheme', 'must be http, https or h2c');
+    return scheme;
   }
   if (port === HTTPS_PORT || portName?.startsWith('https')) return 'https';
   if (portName === undefined)
@@ -224,9 +215,9 @@ function sessionOf(owner: SpecReader): Fields | undefined {
     '',
     'becomes sessionPersistence, which is always HttpOnly and needs the experimental channel of the Gateway API',
   );
-  const given = cookie.text('sameSite')?.toLowerCase();
+  const sameSite = cookie.text('sameSite')?.toLowerCase();
   const sessionCookie = {
-    sameSite: ['Strict', 'Lax', 'None'].find((one) => one.toLowerCase() === given) ?? 'Unset',
+    sameSite: ['Strict', 'Lax', 'None'].find((one) => one.toLowerCase() === sameSite) ?? 'Unset',
     secure: cookie.flag('secure') || undefined,
     domain: cookie.text('domain'),
   };
@@ -234,11 +225,11 @@ function sessionOf(owner: SpecReader): Fields | undefined {
   return compact({ type: 'Cookie', cookie: { name: cookie.text('name'), path: cookie.text('path') } });
 }
 
-/** `encrypted` is undefined for a backend without TLS. A ServersTransport replaces all of Traefik's own settings. */
+/** `encrypted` is undefined for a backend without TLS. A ServersTransport replaces all of Traefik's static settings. */
 function readTransport(
   service: SpecReader,
   encrypted: ServicePort | undefined,
-  traefik: Installation | undefined,
+  traefik?: Installation,
 ): void {
   const name = service.text('serversTransport');
   if (name === undefined || name === 'default@internal') {
@@ -264,13 +255,11 @@ function readTransport(
 function applyDefaultTransport(
   service: SpecReader,
   encrypted: ServicePort | undefined,
-  traefik: Installation | undefined,
+  traefik?: Installation,
 ): void {
   const { workspace } = service.conversion;
-  addConnectTimeout(
-    service,
-    traefik && durationOf(traefik, 'serversTransport.forwardingTimeouts.dialTimeout', workspace),
-  );
+  const setting = 'serversTransport.forwardingTimeouts.dialTimeout';
+  addConnectTimeout(service, traefik && durationOf(traefik, setting, workspace));
   if (!encrypted) return;
   const skipsVerify = traefik?.settings.isOn('serversTransport.insecureSkipVerify');
   const options = skipsVerify === true ? { [SKIP_VERIFY]: 'true' } : undefined;
@@ -302,8 +291,8 @@ function addConnectTimeout(reader: SpecReader, ms: number | undefined): void {
 
 function tlsOf(service: SpecReader, { namespace, name }: ServicePort, transport?: SpecReader): BackendTls {
   const { Service } = service.conversion.workspace.cluster;
-  const ownName = Service.get(`${namespace}/${name}`)?.spec.externalName ?? `${name}.${namespace}.svc`;
-  const hostname = transport?.text('serverName') ?? (/^[\d.]+$|:/.test(ownName) ? name : ownName);
+  const dnsName = Service.get(`${namespace}/${name}`)?.spec.externalName ?? `${name}.${namespace}.svc`;
+  const hostname = transport?.text('serverName') ?? (/^[\d.]+$|:/.test(dnsName) ? name : dnsName);
   if (!transport) return { validation: { hostname, wellKnownCACertificates: 'System' } };
   const local = (kind: string, object: string): Fields => ({
     group: '',

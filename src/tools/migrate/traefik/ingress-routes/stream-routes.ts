@@ -40,7 +40,7 @@ export function selectRouters(routers: readonly Router[]): ReadonlyMap<string, R
   return selected;
 }
 
-/** One name for each alternative. Undefined stands for names that a listener cannot have. */
+/** Returns the server name of each alternative, or undefined if no listener can have it. */
 function namesOf({ source, path, tls, alternatives, conversion }: Router): readonly (string | undefined)[] {
   return alternatives.map((conditions) => {
     const named = conditions.find(

@@ -7,12 +7,12 @@ import type { NamespacedObject, Workspace } from '../../conversion.js';
 import { servicesOf, type TraefikPod } from './exposure.js';
 import type { PodConfiguration } from './static-configuration.js';
 
-/** The settings whose values decide what is served. */
+/** Matches the settings whose values decide what is served. */
 const DECISIVE =
-  /^(?:entryPoints\.(?!.*\.tls\.domains)|serversTransport\.|providers\.kubernetesCRD\.(?:ingressClass|namespaces|labelSelector|allow))/i;
+  /^(?:entryPoints\.(?!.*\.tls\.domains)|serversTransport\.|providers\.kubernetes(?:CRD|Ingress)\.(?:ingressClass|namespaces|labelSelector|allow|strict))/i;
 const INSTALLING_KIND = /^(?:Deployment|DaemonSet|Helm\w+)$/;
 
-/** Each with its remedy. */
+/** Returns the reasons why the settings may be incomplete, each with its remedy. */
 export function findGaps(
   workload: NamespacedObject,
   pod: TraefikPod,

@@ -8,7 +8,7 @@ import { followLink } from '../references.js';
 import type { DeclaredEntryPoint, Installation } from './installations.js';
 
 /** An entry point of a Traefik whose settings are known. */
-export interface KnownEntryPoint extends DeclaredEntryPoint {
+export interface TraefikEntryPoint extends DeclaredEntryPoint {
   readonly traefik: Installation;
 }
 
@@ -16,9 +16,9 @@ export interface EntryPointRedirect {
   readonly scheme: string;
   readonly port: number;
   readonly isPermanent: boolean;
-  /** Undefined if it precedes every router. */
+  /** The priority is undefined if the redirect precedes every router. */
   readonly priority: number | undefined;
-  /** It leaves the paths of ACME challenges to other routers. */
+  /** The redirect leaves the paths of ACME challenges to other routers. */
   readonly exemptsChallenges: boolean;
 }
 
@@ -28,7 +28,7 @@ const TOP_PRIORITY = 2 ** 31 - 1000;
 
 /** Reads settings as fields of Traefik's workload, so that the report names them as arguments. */
 export function readSettings<T>(
-  { traefik, prefix }: KnownEntryPoint,
+  { traefik, prefix }: TraefikEntryPoint,
   conversion: Conversion,
   [path, spec]: readonly [path: string, spec: Fields],
   read: (reader: SpecReader) => T,
@@ -36,20 +36,21 @@ export function readSettings<T>(
   return SpecReader.read({ ...traefik.workload, spec }, conversion, read, `--${prefix}.${path}`);
 }
 
-/** Without a provider, Traefik looks for an object in that of the router. */
+/** Without a provider, Traefik looks for the object in the router's provider. */
 export function linkTo(name: string): Fields {
   return { name: name.includes('@') ? name : `${name}@kubernetescrd` };
 }
 
 /** `conversion` gets the timeout, and is closed if a Middleware is missing. */
 export function convertEntryPoint(
-  entryPoint: KnownEntryPoint | undefined,
+  entryPoint: TraefikEntryPoint | undefined,
   workspace: Workspace,
 ): { readonly conversion: Conversion; readonly middlewares: readonly SourceObject[] } {
   const namespace = workspace.settings.gatewayNamespace;
   const conversion = new Conversion(workspace, { namespace, routeKind: 'HTTPRoute' });
   if (!entryPoint) return { conversion, middlewares: [] };
   const { traefik, prefix } = entryPoint;
+  conversion.entryPoint = entryPoint.name;
   const links = traefik.settings.list(`${prefix}.http.middlewares`).map(linkTo);
   const middlewares = readSettings(entryPoint, conversion, ['http', { middlewares: links }], (http) =>
     http.children('middlewares').flatMap((link) => followLink(link, 'Middleware') ?? []),
@@ -65,12 +66,9 @@ export function toMilliseconds(duration: string): number | undefined {
   return ms && Math.ceil(ms);
 }
 
-/** In ms. */
-export function durationOf(
-  { settings, workload }: Installation,
-  name: string,
-  workspace: Workspace,
-): number | undefined {
+/** Returns a setting in milliseconds. */
+export function durationOf(traefik: Installation, name: string, workspace: Workspace): number | undefined {
+  const { settings, workload } = traefik;
   const text = settings.text(name);
   if (text === undefined) return undefined;
   const ms = toMilliseconds(text);
@@ -83,7 +81,7 @@ export function durationOf(
  * because the routes behind it would be served in clear text.
  */
 export function redirectOf(
-  entryPoint: KnownEntryPoint,
+  entryPoint: TraefikEntryPoint,
   conversion: Conversion,
   portOf: (target: DeclaredEntryPoint) => number | undefined,
 ): EntryPointRedirect | undefined {
@@ -96,10 +94,8 @@ export function redirectOf(
   const scheme = settings.text(`${prefix}.scheme`) ?? 'https';
   const priority = Number(settings.text(`${prefix}.priority`) ?? TOP_PRIORITY);
   if (!isValid(port, scheme, priority)) {
-    conversion.close(
-      workload,
-      `--${prefix} needs an entry point or a port, http or https, and a numeric priority`,
-    );
+    const needs = 'an entry point or a port, http or https, and a numeric priority';
+    conversion.close(workload, `--${prefix} needs ${needs}`);
     return undefined;
   }
   if (target && target.podPort !== port)

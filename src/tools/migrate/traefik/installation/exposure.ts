@@ -18,22 +18,24 @@ export interface TraefikPod {
 
 export interface Listening {
   readonly name: string;
-  /** NaN if it is a placeholder. */
+  /** The port is NaN if the address is a placeholder. */
   readonly podPort: number;
   readonly isUdp: boolean;
-  /** Undefined if it listens on all addresses. */
+  /** The address that the entry point is bound to. It is empty or a wildcard for all addresses. */
   readonly host: string | undefined;
 }
 
 export interface Exposure {
-  /** Those of its listeners. */
+  /** The ports of the listeners that this entry point gets. */
   readonly ports: readonly number[];
-  /** Why it has none, as a phrase with the entry point as its subject. */
-  readonly withheld: string | undefined;
-  /** The input shows that no client reaches it. */
+  /** Says why the entry point gets no listener, as a phrase with the entry point as its subject. */
+  readonly reasonNotExposed: string | undefined;
+  /** The input shows that no client reaches the entry point. */
   readonly isHidden: boolean;
-  /** It or its host port is bound to one address. */
+  /** The entry point or its host port is bound to one IP address. */
   readonly isBound: boolean;
+  /** Only Services of type ClusterIP lead to the entry point. */
+  readonly isInternal: boolean;
   readonly services: readonly Service[];
 }
 
@@ -63,17 +65,13 @@ export function servicesOf({ namespace, labels }: TraefikPod, { cluster }: Works
   );
 }
 
-/** `lacksService` means that nothing leads to the main entry points, so the settings are incomplete even without other gaps. */
-export function expose<T extends Listening>(
+/** `lacksService` means that no Service or host port exposes the main entry points, which makes the settings incomplete. */
+export function resolveExposure<T extends Listening>(
   traefik: TraefikPod,
   entryPoints: readonly T[],
   hasGaps: boolean,
   workspace: Workspace,
-): {
-  readonly entryPoints: readonly (T & Exposure)[];
-  readonly lacksService: boolean;
-  readonly isComplete: boolean;
-} {
+): { entryPoints: readonly (T & Exposure)[]; lacksService: boolean; isComplete: boolean } {
   const serving = entryPoints.filter(({ name }) => name !== METRICS);
   const usual = serving.filter(({ name }) => USUAL_PORTS.has(name));
   const leadsTo = (wanted: readonly Listening[]) => (mappings: readonly PortMapping[]) =>
@@ -81,11 +79,8 @@ export function expose<T extends Listening>(
   const sources = mappingsOf(traefik, serving, workspace).filter(leadsTo(serving));
   const lacksService = !sources.some(leadsTo(usual.length > 0 ? usual : serving));
   const isComplete = !hasGaps && !lacksService;
-  return {
-    lacksService,
-    isComplete,
-    entryPoints: entryPoints.map((one) => ({ ...one, ...exposureOf(one, sources, traefik, isComplete) })),
-  };
+  const exposed = entryPoints.map((one) => ({ ...one, ...exposureOf(one, sources, traefik, isComplete) }));
+  return { lacksService, isComplete, entryPoints: exposed };
 }
 
 function exposureOf(
@@ -94,33 +89,38 @@ function exposureOf(
   { pod }: TraefikPod,
   isComplete: boolean,
 ): Exposure {
-  const leading = sources
+  const matchingPorts = sources
     .map((mappings) => mappings.filter((one) => isSamePort(one, entryPoint)))
     .filter(({ length }) => length > 0);
-  const all = leading.flat();
+  const all = matchingPorts.flat();
   const common = [...new Set(all.map(({ port }) => port))].filter((port) =>
-    leading.every((mappings) => mappings.some((one) => one.port === port)),
+    matchingPorts.every((mappings) => mappings.some((one) => one.port === port)),
   );
   const isUnknown = !isComplete || Number.isNaN(entryPoint.podPort);
   const facts = {
     isHidden: !isUnknown && all.length === 0,
     isBound: [entryPoint, ...all].some(({ host }) => !ALL_ADDRESSES.includes(host)),
+    isInternal: all.every(({ service }) => service?.spec.type === 'ClusterIP'),
     services: [...new Set(all.flatMap(({ service }) => service ?? []))],
   };
-  const closed = (withheld: string): Exposure => ({ ...facts, ports: [], withheld });
+  const closed = (reasonNotExposed: string): Exposure => ({ ...facts, ports: [], reasonNotExposed });
   if (facts.isHidden) return closed('is not exposed by a Service of Traefik');
   const usual = USUAL_PORTS.get(entryPoint.name);
   if (usual !== undefined)
-    return { ...facts, ports: isComplete && common.length > 0 ? common : [usual], withheld: undefined };
+    return {
+      ...facts,
+      ports: isComplete && common.length > 0 ? common : [usual],
+      reasonNotExposed: undefined,
+    };
   if (facts.isBound) return closed('is bound to one address');
   if (pod['hostNetwork'] === true) return closed("is on the node's network, where a firewall may protect it");
   if (isUnknown) return closed('may be private');
-  if (leading.length < sources.length || common.length === 0)
+  if (matchingPorts.length < sources.length || common.length === 0)
     return closed("is not on the same port of all of Traefik's Services");
-  return { ...facts, ports: common, withheld: undefined };
+  return { ...facts, ports: common, reasonNotExposed: undefined };
 }
 
-/** One list for each Service, and one for the node. */
+/** Returns one list of port mappings for each Service, and one for the node. */
 function mappingsOf(
   traefik: TraefikPod,
   listening: readonly Listening[],

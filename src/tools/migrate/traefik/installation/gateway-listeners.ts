@@ -1,11 +1,11 @@
 /** Applies an entry point to the listener of a Gateway that Traefik serves on it. Traefik pairs them by the pod's port. */
 
-import type { Gateway } from '../../../../control-plane/apis/gateway/gateway.js';
+import type { OwnedListener } from '../../attachments.js';
 import { type Conversion, describe, type SourceObject, type Workspace } from '../../conversion.js';
 import {
   convertEntryPoint,
   type EntryPointRedirect,
-  type KnownEntryPoint,
+  type TraefikEntryPoint,
   redirectOf,
 } from './entry-point-settings.js';
 import { type Installation, reportMissingInstallation } from './installations.js';
@@ -13,10 +13,7 @@ import { reportEntryPoint, reportInstallation } from './report-settings.js';
 
 /** Returns the Middlewares that precede the filters of every rule, and adds the rest to the listener's `conversion`. */
 export function applyEntryPoint(
-  {
-    gateway,
-    listener,
-  }: { readonly gateway: Gateway; readonly listener: Gateway['spec']['listeners'][number] },
+  { gateway, listener }: OwnedListener,
   installations: readonly Installation[],
   conversion: Conversion,
 ): readonly SourceObject[] {
@@ -43,20 +40,21 @@ export function applyEntryPoint(
         `the listener ${listener.name} is on an entry point that Traefik's Service does not expose: pass --entry-point ${name}=${String(listener.port)}`,
       );
     if (!listener.protocol.startsWith('HTTP')) return [];
-    const own = convertEntryPoint(entryPoint, workspace);
+    const converted = convertEntryPoint(entryPoint, workspace);
     const redirect = redirectOf(entryPoint, conversion, (target) =>
       traefik.lacksService ? undefined : target.ports[0],
     );
-    for (const blocker of own.conversion.blockers) conversion.blockers.add(blocker);
-    conversion.requestTimeout ??= own.conversion.requestTimeout;
-    return [...own.middlewares, ...(redirect ? asMiddleware(redirect, entryPoint, workspace) : [])];
+    for (const blocker of converted.conversion.blockers) conversion.blockers.add(blocker);
+    conversion.entryPoint = name;
+    conversion.requestTimeout ??= converted.conversion.requestTimeout;
+    return [...converted.middlewares, ...(redirect ? asMiddleware(redirect, entryPoint, workspace) : [])];
   });
 }
 
 /** Only a redirect with the lowest priority is known to lose to every route. */
 function asMiddleware(
   { scheme, port, isPermanent: permanent, priority }: EntryPointRedirect,
-  { traefik: { workload }, prefix }: KnownEntryPoint,
+  { traefik: { workload }, prefix }: TraefikEntryPoint,
   workspace: Workspace,
 ): readonly SourceObject[] {
   const title = `--${prefix}.http.redirections`;

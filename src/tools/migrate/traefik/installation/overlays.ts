@@ -7,7 +7,7 @@ import type { Fields } from '../../conversion.js';
 
 const RELEASE_KINDS = /^(?:HelmChart(?:Config)?|HelmRelease|Application(?:Set)?)$/;
 
-/** A release of Traefik's chart, a file with its values, or a kustomization with a patch that may apply to it. */
+/** Whether a document is a release of Traefik's chart, a file with its values, or a kustomization with a patch that may apply to it. */
 export function mayChangeTraefik(document: Fields): boolean {
   const { kind = 'Kustomization', spec } = document;
   if (typeof kind === 'string' && RELEASE_KINDS.test(kind)) return namesTraefik(document);
@@ -24,13 +24,8 @@ function isChartValues({ additionalArguments, ports, providers }: Fields): boole
   );
 }
 
-function hasPatches({
-  patches,
-  patchesJson6902,
-  patchesStrategicMerge,
-  helmCharts,
-  replacements,
-}: Fields): boolean {
+function hasPatches(kustomization: Fields): boolean {
+  const { patches, patchesJson6902, patchesStrategicMerge, helmCharts, replacements } = kustomization;
   return (
     namesTraefik([helmCharts, replacements]) ||
     (Array.isArray(patchesStrategicMerge) && patchesStrategicMerge.length > 0) ||

@@ -6,7 +6,7 @@ import { parseIpRange } from '../../../../shared/formats/network/ip-range.js';
 import type { ListenerSettings } from '../../../../shared/ir/listener.js';
 import { describeAdvice, LIST_PROXIES } from '../../client-address.js';
 import { describe, type Workspace } from '../../conversion.js';
-import { durationOf, type KnownEntryPoint } from './entry-point-settings.js';
+import { durationOf, type TraefikEntryPoint } from './entry-point-settings.js';
 import { METRICS, servicesOf } from './exposure.js';
 import { findWorkloads, type Installation } from './installations.js';
 
@@ -16,18 +16,19 @@ const anyOf = (names: string): RegExp =>
     'i',
   );
 
-/** These are converted, reported where an object uses them, or change no response of a converted route. */
+/** These settings are converted, reported where an object uses them, or change no response of a converted route. */
 const ACCOUNTED_FOR = anyOf(`
   configFile log accessLog metrics tracing ping api global.checkNewVersion global.sendAnonymousUsage entryPoints
   certificatesResolvers experimental.(?:plugins|localPlugins|abortOnPluginFailure|kubernetesGateway|otlpLogs)
-  providers.(?:providersThrottleDuration|kubernetesIngress|kubernetesCRD$|kubernetesGateway$)
-  providers.kubernetes(?:CRD|Gateway).(?:endpoint|token|certAuthFilePath|throttleDuration)
-  providers.kubernetesCRD.(?:ingressClass|namespaces|labelSelector)
-  providers.kubernetesCRD.allow(?:CrossNamespace|EmptyServices|ExternalNameServices)
+  providers.(?:providersThrottleDuration|kubernetes(?:Ingress|CRD|Gateway)$)
+  providers.kubernetes(?:Ingress|CRD|Gateway).(?:endpoint|token|certAuthFilePath|throttleDuration)
+  providers.kubernetesIngress.(?:ingressEndpoint|reportNodeInternalIPs|strictPrefixMatching)
+  providers.kubernetes(?:Ingress|CRD).(?:ingressClass|namespaces|labelSelector)
+  providers.kubernetes(?:Ingress|CRD).allow(?:CrossNamespace|EmptyServices|ExternalNameServices)
   providers.kubernetesGateway.(?:experimentalChannel|statusAddress)
   serversTransport.(?:maxIdleConnsPerHost|forwardingTimeouts.idleConnTimeout)
 `);
-/** Converted only for the backends of IngressRoutes. */
+/** These settings are converted only for the backends of Ingresses and IngressRoutes. */
 const OF_BACKENDS = anyOf('serversTransport.(?:insecureSkipVerify|forwardingTimeouts.dialTimeout)');
 const OF_ENTRY_POINT = anyOf(`
   address asDefault allowACMEByPass reusePort observability proxyProtocol forwardedHeaders.(?:insecure|trustedIPs)
@@ -45,78 +46,70 @@ const REMEDIES: readonly (readonly [name: RegExp, remedy: string])[] = [
   [/rootCAs$/i, 'add caCertificateRefs to the BackendTLSPolicies'],
 ];
 
-/** Once for each Traefik that serves a converted route. */
-export function reportInstallation(
-  traefik: Installation,
-  workspace: Workspace,
-  hasIngressRoutes: boolean,
-): void {
+/** Reports the lost settings of a Traefik that serves a converted route. */
+export function reportInstallation(traefik: Installation, workspace: Workspace, hasRouters: boolean): void {
   const { workload, settings, lacksService } = traefik;
   for (const name of settings.names)
-    if (!ACCOUNTED_FOR.test(name) && !(hasIngressRoutes && OF_BACKENDS.test(name)))
+    if (!ACCOUNTED_FOR.test(name) && !(hasRouters && OF_BACKENDS.test(name)))
       reportLost(traefik, name, workspace);
   if (lacksService)
     workspace.unread.add(
       `${describe(workload)}: no Service of the input leads to its main entry points: add the output of \`kubectl -n ${workload.metadata.namespace} get services -o yaml\``,
     );
-  else if (hasIngressRoutes) reportWithheld(traefik, workspace);
+  else if (hasRouters) reportNotExposed(traefik, workspace);
 }
 
-/** Routes that name no entry point would leave these without a line. */
-function reportWithheld({ workload, entryPoints, isComplete }: Installation, workspace: Workspace): void {
-  for (const { name, prefix, withheld, isHidden, isDefault } of entryPoints.filter(
-    (one) => isComplete || one.name !== METRICS,
-  ))
-    if (withheld !== undefined && isDefault && !isHidden && !workspace.settings.entryPoints.has(name))
-      workspace.report(workload, `--${prefix} gets no listener, because it ${withheld}: ${remedyFor(name)}`);
+/** Reports the default entry points without a listener, because no route names them. */
+function reportNotExposed({ workload, entryPoints, isComplete }: Installation, workspace: Workspace): void {
+  const serving = entryPoints.filter(
+    (one) => one.isDefault && !one.isHidden && (isComplete || one.name !== METRICS),
+  );
+  for (const { name, prefix, reasonNotExposed } of serving)
+    if (reasonNotExposed !== undefined && !workspace.settings.entryPoints.has(name))
+      workspace.report(
+        workload,
+        `--${prefix} gets no listener, because it ${reasonNotExposed}: ${remedyFor(name)}`,
+      );
 }
 
 export function remedyFor(entryPoint: string): string {
   return `if it may share the new load balancer, pass --entry-point ${entryPoint}=PORT`;
 }
 
-/** Covers every Service of every Traefik, also if its entry points get no listener or its settings are unknown. */
+/** Reports the restrictions of each Service that may lead to a route, also if its entry points get no listener. */
 export function reportServices(installations: readonly Installation[], workspace: Workspace): void {
-  for (const { workload, pod } of findWorkloads(workspace))
+  for (const { workload, pod } of findWorkloads(workspace)) {
+    const { entryPoints, isComplete } = installations.find((one) => one.workload === workload) ?? {};
+    const serving = (entryPoints ?? []).filter(({ name }) => name !== METRICS);
+    const ofClusterIp = remedyForClusterIp(isComplete ? serving : undefined);
     for (const service of servicesOf(pod, workspace)) {
       const restrictions = restrictionsOf(service);
-      if (restrictions.length === 0) continue;
-      const names = installations
-        .flatMap(({ entryPoints }) => entryPoints)
-        .flatMap(({ name, services }) => (services.includes(service) ? name : []));
+      const names = serving.flatMap(({ name, services }) => (services.includes(service) ? name : []));
+      if (restrictions.length === 0 || (isComplete && names.length === 0)) continue;
       const fix =
-        service.spec.type === 'ClusterIP'
-          ? 'give the new Gateway spec.addresses: [{ routability: Cluster }]'
-          : "set the equivalent on the gateway's Service";
+        service.spec.type === 'ClusterIP' ? ofClusterIp : "set the equivalent on the gateway's Service";
       workspace.report(
         service,
         `has ${restrictions.join('; ')}. The new load balancer is public by default: before it serves ${names.join(', ') || 'these ports'} of ${describe(workload)}, ${fix}`,
       );
     }
+  }
 }
 
-/** The conversion of Ingresses applies no setting of an entry point. */
-export function reportLostByIngresses(installations: readonly Installation[], workspace: Workspace): void {
-  for (const { workload, settings, entryPoints } of installations)
-    for (const { prefix } of settings.isOn('providers.kubernetesIngress') ? entryPoints : [])
-      for (const name of ['middlewares', 'tls.options'].filter((one) =>
-        settings.text(`${prefix}.http.${one}`),
-      ))
-        workspace.report(
-          workload,
-          `--${prefix}.http.${name} also applies to Ingresses, whose routes lose it: add it to their annotation router.${name} before you convert them`,
-        );
+/** A cluster address would take every site offline, unless only the cluster is known to reach all of them. */
+function remedyForClusterIp(entryPoints: Installation['entryPoints'] | undefined): string {
+  return entryPoints?.every(({ isInternal }) => isInternal)
+    ? 'give the new Gateway spec.addresses: [{ routability: Cluster }], as only the cluster reaches this Traefik'
+    : 'check that they may be public';
 }
 
-/** Once for each listener that replaces an entry point. */
-export function reportEntryPoint(entryPoint: KnownEntryPoint, port: number, workspace: Workspace): void {
+/** Reports the lost settings of an entry point that gets a listener on `port`. */
+export function reportEntryPoint(entryPoint: TraefikEntryPoint, port: number, workspace: Workspace): void {
   const { traefik, prefix } = entryPoint;
   const { workload, settings } = traefik;
+  const start = `${prefix.toLowerCase()}.`;
   for (const name of settings.names)
-    if (
-      name.toLowerCase().startsWith(`${prefix.toLowerCase()}.`) &&
-      !OF_ENTRY_POINT.test(name.slice(prefix.length + 1))
-    )
+    if (name.toLowerCase().startsWith(start) && !OF_ENTRY_POINT.test(name.slice(start.length)))
       reportLost(traefik, name, workspace);
   if (entryPoint.isBound)
     workspace.report(
@@ -142,7 +135,7 @@ function reportLost({ workload }: Installation, name: string, workspace: Workspa
   workspace.report(workload, `--${shown} is not converted${remedy === undefined ? '' : `: ${remedy}`}`);
 }
 
-function compareProxies({ traefik, prefix }: KnownEntryPoint, port: number, workspace: Workspace): void {
+function compareProxies({ traefik, prefix }: TraefikEntryPoint, port: number, workspace: Workspace): void {
   const { workload, settings } = traefik;
   const actual = workspace.settings.listenerSettings(port);
   const sections = ['forwardedHeaders', 'proxyProtocol'].filter(
@@ -177,7 +170,7 @@ function compareProxies({ traefik, prefix }: KnownEntryPoint, port: number, work
     );
 }
 
-/** Without networks, Traefik has trusted every peer, for which any list of the operator stands. */
+/** Without `networks`, Traefik has trusted every peer, so any list of trusted proxies is accepted. */
 function trustChanges(
   networks: readonly string[],
   trustsHeaders: boolean,

@@ -10,19 +10,19 @@ import type { Fields, SourceObject, Workspace } from '../../conversion.js';
 
 type Setting = readonly [name: string, value: string];
 
-/** Settings by the names of Traefik's arguments, without the dashes and in any case. */
+/** Holds the settings by the names of Traefik's arguments, without the dashes and in any case. */
 export class StaticConfiguration {
   readonly #settings = new Map<string, { readonly name: string; readonly values: string[] }>();
 
   constructor(settings: readonly Setting[]) {
     for (const [name, value] of settings) {
-      const known = this.#settings.get(name.toLowerCase());
-      if (known) known.values.push(value);
+      const earlier = this.#settings.get(name.toLowerCase());
+      if (earlier) earlier.values.push(value);
       else this.#settings.set(name.toLowerCase(), { name, values: [value] });
     }
   }
 
-  /** As they are written. */
+  /** The names keep the case that the user wrote. */
   get names(): readonly string[] {
     return [...this.#settings.values()].map(({ name }) => name);
   }
@@ -57,9 +57,9 @@ export class StaticConfiguration {
 
 export interface PodConfiguration {
   readonly settings: StaticConfiguration | undefined;
-  /** Why the settings are unknown or may be others, and what adds them. */
+  /** Says why the settings may be incomplete, and how the user can supply them. */
   readonly problem?: string;
-  /** The one that holds them. */
+  /** The ConfigMap that contains the settings. */
   readonly configMap?: ConfigMap;
 }
 
@@ -73,22 +73,23 @@ export function readStaticConfiguration(
   { pod, container }: { readonly pod: Fields; readonly container: Fields },
   workspace: Workspace,
 ): PodConfiguration {
-  const given = argumentsOf(container);
-  const fallback = new StaticConfiguration(given.length > 0 ? given : environmentOf(container));
-  const named = new StaticConfiguration(given).text('configFile');
-  const own = named === undefined && fallback.isOn('entryPoints') ? fallback : undefined;
-  const mounted = (named === undefined ? DEFAULT_FILES : [posix.resolve('/', named)])
+  const args = argumentsOf(container);
+  const fallback = new StaticConfiguration(args.length > 0 ? args : environmentOf(container));
+  const configFile = new StaticConfiguration(args).text('configFile');
+  const inlineSettings = configFile === undefined && fallback.isOn('entryPoints') ? fallback : undefined;
+  const mounted = (configFile === undefined ? DEFAULT_FILES : [posix.resolve('/', configFile)])
     .flatMap((path) => mountedAt(path, pod, container) ?? [])
-    // Beside complete arguments, a directory of another type of volume holds certificates or dynamic configuration.
-    .filter(({ configMap, isFile }) => !own || isFile || configMap !== undefined);
+    // If the arguments define entry points, a mounted directory that is no ConfigMap is assumed to hold no static settings.
+    .filter(({ configMap, isFile }) => !inlineSettings || isFile || configMap !== undefined);
   for (const file of mounted) {
     const read = readFile(file, workload, workspace);
-    if (read) return read.settings || file.isFile ? read : { ...read, settings: own };
+    if (read) return read.settings || file.isFile ? read : { ...read, settings: inlineSettings };
   }
-  if (!own) return unreadable(workload, 'its settings are in a file that cannot be read');
-  return usesEnvFrom(container)
-    ? { ...unreadable(workload, 'envFrom may add settings'), settings: own }
-    : { settings: own };
+  if (!inlineSettings) return unreadable(workload, 'its settings are in a file that cannot be read');
+  return {
+    ...(usesEnvFrom(container) && unreadable(workload, 'envFrom may add settings')),
+    settings: inlineSettings,
+  };
 }
 
 /** Returns undefined if the volume has no such file. */
@@ -115,10 +116,8 @@ function readFile(
 
 function unreadable({ kind, metadata: { namespace, name } }: SourceObject, cause: string): PodConfiguration {
   const command = `kubectl -n ${namespace} get ${kind.toLowerCase()} ${name} -o yaml`;
-  return {
-    settings: undefined,
-    problem: `${cause}: pass the output of \`${command}\` instead, with the settings as its args`,
-  };
+  const fix = `pass the output of \`${command}\` instead, with the settings as its args`;
+  return { settings: undefined, problem: `${cause}: ${fix}` };
 }
 
 /** A value follows `=`, or is the next word. Kubernetes expands `$(NAME)` first. */
@@ -155,7 +154,7 @@ function variablesOf(container: Fields): readonly Setting[] {
 
 interface MountedFile {
   readonly path: string;
-  /** Undefined for any other type of volume. */
+  /** The name is undefined if the volume is no ConfigMap. */
   readonly configMap: string | undefined;
   readonly key: string;
   /** The file itself is mounted, so it exists. */
