@@ -9,7 +9,7 @@ import { createServer, type RequestListener } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import { join } from 'node:path';
 
-import { parse } from 'yaml';
+import { parse, parseAllDocuments, stringify } from 'yaml';
 
 import type { MigrateOptions, MigrateOutput } from '../../src/tools/cli/migrate-command.js';
 import { Cluster, repository } from '../e2e/runner/cluster.js';
@@ -39,7 +39,7 @@ interface Served {
 }
 
 const SEED = Number(process.env['STRESS_SEED'] ?? 1);
-/** Of each of the four kinds. A Gateway has at most 64 listeners. */
+/** Of each of the five kinds. A Gateway has at most 64 listeners. */
 const SITES = Math.min(Number(process.env['STRESS_SITES'] ?? 30), 57);
 const RESULTS = join(repository, 'build', 'traefik');
 const API_PORT = 9099;
@@ -83,12 +83,21 @@ async function compare(config: string): Promise<number> {
   const isGateway = ({ kind }: Fields): boolean => kind === 'Gateway';
   const crdObjects = ofCrds.flatMap(({ objects }) => objects);
   await create([...infrastructure.filter((one) => !isGateway(one)), ...BACKENDS]);
-  const verdicts = [...(await compareInstallation(config)), await switchesServices()];
+  const verdicts = [
+    ...(await compareSharedHosts(config)),
+    ...(await compareInstallation(config)),
+    await switchesServices(),
+  ];
   await create(crdObjects);
   // The routes of the other sites would close the IngressRoutes that have no host, so they are created afterwards.
   const entryPoint = new Map(ofCrds.map(({ port }) => [`port-${String(port)}`, port]));
   const outputs = [await convert(config, { gateways: true, class: CRD_CLASS, entryPoint })];
-  await create([...infrastructure.filter(isGateway), ...others.flatMap(({ objects }) => objects)]);
+  const isIngress = ({ kind }: Fields): boolean => kind === 'Ingress';
+  const objects = others.flatMap((site) => site.objects);
+  await create([...infrastructure.filter(isGateway), ...objects.filter((one) => !isIngress(one))]);
+  // These Ingresses test the conversion without Traefik's settings, so `--gateways` must not see them.
+  outputs.push(await convert(config, { gateways: true }));
+  await create(objects.filter(isIngress));
   const { stop, tied } = await startTraefik(
     [
       ...[...new Set(sites.map(({ port }) => String(port)))].map(
@@ -103,7 +112,8 @@ async function compare(config: string): Promise<number> {
   );
   const expected = await probe(sites);
   await stop();
-  outputs.push(await convert(config, { gateways: true }), await convert(config, {}));
+  await remove(crdObjects.filter(({ kind }) => kind === 'IngressRoute'));
+  outputs.push(await convert(config, {}));
   const ofTls = crdObjects.filter(({ kind }) => kind === 'Secret' || kind === 'Service');
   const served = await probeConverted('generated', outputs, sites, { objects: [...BACKENDS, ...ofTls] });
   const judged = sites.map((site) => ({ site, ...judge(site, expected, served) }));
@@ -111,19 +121,54 @@ async function compare(config: string): Promise<number> {
 
   const counted = judged.filter(({ site }) => site.served !== undefined || !tied.has(site.name));
   const results = counted.flatMap((one) => one.results);
-  const count = (wanted: Result): number => results.filter((one) => one === wanted).length;
-  const refused = counted
-    .flatMap(({ site }) => site.probes)
-    .filter((one) => expected.get(one)?.backend === undefined).length;
+  const ofTraefik = counted.flatMap(({ site }) => site.probes).map((one) => expected.get(one));
   console.log(
-    `${String(results.length)} requests, of which Traefik refused ${String(refused)}: ${String(count('same'))} alike, ${String(count('closed'))} closed, ${String(count('explained'))} with a reported difference; ${String(expected.size - results.length)} more on sites with equal priorities`,
+    `${summarize(results, ofTraefik)}; ${String(expected.size - results.length)} more on sites with equal priorities`,
   );
   // Closing every rule would satisfy both conditions.
-  const isUseless = count('closed') > results.length / 4 || results.length - refused < results.length / 4;
+  const isUseless =
+    results.filter((one) => one === 'closed').length > results.length / 4 ||
+    ofTraefik.filter((one) => one?.backend !== undefined).length < results.length / 4;
   if (isUseless) console.log('FAIL too few requests were served');
   const failures = [...verdicts, !isUseless].filter((hasPassed) => !hasPassed).length;
   console.log(`${String(verdicts.length + 1 - failures)} passed, ${String(failures)} failed`);
   return failures === 0 ? 0 : 1;
+}
+
+/** Compares Ingresses and IngressRoutes on the same hosts. Users may run both commands, and apply one output after the other. */
+async function compareSharedHosts(config: string): Promise<readonly boolean[]> {
+  const { BACKENDS } = await import('./sites.js');
+  const { generateSharedTraefiks } = await import('./shared-host-sites.js');
+  const verdicts: boolean[] = [];
+  for (const { name, ports, args, objects, sites } of generateSharedTraefiks(SEED, SITES)) {
+    await create(objects);
+    const { stop } = await startTraefik(args, ['@kubernetescrd', '@kubernetes']);
+    const expected = await probe(sites);
+    await stop();
+    const ingress = { http_port: ports.web, https_port: ports.websecure };
+    // As by default, the Gateways are in another namespace than the routes, which decides who gets a shared host.
+    const flags = { class: name, gatewayNamespace: 'kube-system' };
+    const outputs = [
+      await convert(config, { ...flags, gateways: true }, {}, ingress),
+      await convert(config, flags, {}, ingress),
+    ];
+    const secrets = objects.filter(({ kind }) => kind === 'Secret');
+    const served = await probeConverted(name, outputs, sites, { objects: [...BACKENDS, ...secrets] });
+    const judged = sites.map((site) => judge(site, expected, served));
+    const results = judged.flatMap((one) => one.results);
+    console.log(`${name}: ${summarize(results, [...expected.values()])}`);
+    const isUseful = results.filter((one) => one === 'closed').length < results.length / 10;
+    if (!isUseful) console.log(`FAIL too many requests were closed in the run ${name}`);
+    verdicts.push(isUseful, ...judged.map(({ hasPassed }) => hasPassed));
+    await remove(objects);
+  }
+  return verdicts;
+}
+
+function summarize(results: readonly Result[], ofTraefik: readonly (Outcome | undefined)[]): string {
+  const count = (wanted: Result): string => String(results.filter((one) => one === wanted).length);
+  const refused = ofTraefik.filter((one) => one?.backend === undefined).length;
+  return `${String(results.length)} requests, of which Traefik refused ${String(refused)}: ${count('same')} alike, ${count('closed')} closed, ${count('explained')} with a reported difference`;
 }
 
 /** Compares a Traefik whose Deployment is in the input: as converted, with the report's remedies, and without Services. */
@@ -287,6 +332,11 @@ async function create(objects: readonly Fields[]): Promise<void> {
   await mustRun(['kubectl', 'create', '--validate=false', '-f', '-'], { input });
 }
 
+async function remove(objects: readonly Fields[]): Promise<void> {
+  const input = JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objects });
+  await mustRun(['kubectl', 'delete', '--wait=false', '-f', '-'], { input });
+}
+
 /** The authentication service decides by everything that an earlier Middleware can change. */
 async function startBackends(): Promise<void> {
   const { AUTH_PORT, BACKEND_PORTS, NODE_ADDRESS } = await import('./sites.js');
@@ -363,11 +413,15 @@ async function convert(
   config: string,
   flags: Partial<MigrateOptions>,
   listeners: Fields = {},
+  ingress: Fields = {},
 ): Promise<MigrateOutput> {
   const { migrateCommand } = await import('../../src/tools/cli/migrate-command.js');
   const { INGRESS_PORT } = await import('./sites.js');
   const file = join(RESULTS, 'config.yaml');
-  writeFileSync(file, JSON.stringify({ listeners, kubernetes: { ingress: { http_port: INGRESS_PORT } } }));
+  writeFileSync(
+    file,
+    JSON.stringify({ listeners, kubernetes: { ingress: { http_port: INGRESS_PORT, ...ingress } } }),
+  );
   return migrateCommand(flags.standardInput ? ['-'] : [], {
     kubeconfig: config,
     config: file,
@@ -389,10 +443,14 @@ async function probeConverted(
 ): Promise<Served> {
   const { startGateway } = await import('../support/start-gateway.js');
   const { OUR_CLASS } = await import('../support/translation/manifests.js');
-  const [text, report] = [
-    outputs.map((one) => one.text).join('---\n'),
-    outputs.map((one) => one.report).join(''),
-  ];
+  // As with `kubectl apply`, a later object replaces one with the same name.
+  const documents = outputs.flatMap((one) => parseAllDocuments(one.text));
+  const paths = [['kind'], ['metadata', 'namespace'], ['metadata', 'name']];
+  const applied = new Map(
+    documents.map((one) => [JSON.stringify(paths.map((path) => one.getIn(path))), one]),
+  );
+  const text = [...applied.values()].map((one) => stringify(one.toJS())).join('---\n');
+  const report = outputs.map((one) => one.report).join('');
   writeFileSync(join(RESULTS, `${run}.yaml`), text);
   writeFileSync(join(RESULTS, `${run}.txt`), report);
   if (outputs.some(({ exitCode }) => exitCode !== 0)) throw new Error(report);
