@@ -21,9 +21,9 @@ LABEL org.opencontainers.image.title="trickster-gateway" \
   org.opencontainers.image.description="A Kubernetes Gateway API and Ingress controller with a built-in caching proxy" \
   org.opencontainers.image.version="0.12.0" \
   org.opencontainers.image.licenses="Apache-2.0"
-# The web application firewall. The licences are in /usr/share/doc/*/copyright.
+# The web application firewall, and the allocator of its inspector processes. The licences are in /usr/share/doc/*/copyright.
 RUN apt-get update \
-  && apt-get install -y --no-install-recommends libmodsecurity3t64 modsecurity-crs \
+  && apt-get install -y --no-install-recommends libmodsecurity3t64 modsecurity-crs libtcmalloc-minimal4t64 \
   && rm -rf /var/lib/apt/lists/* /var/cache/apt/archives/*.deb
 ENV NODE_ENV=production
 WORKDIR /app

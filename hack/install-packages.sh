@@ -5,4 +5,4 @@ set -euo pipefail
 export DEBIAN_FRONTEND=noninteractive
 apt-get update -qq
 apt-get install -y -qq --no-install-recommends make git redis-server buildah mmdebstrap iproute2 procps curl ngtcp2-client \
-  libmodsecurity3 modsecurity-crs "$@" >/dev/null
+  libmodsecurity3 modsecurity-crs '?name(^libtcmalloc-minimal4)' "$@" >/dev/null

@@ -9,7 +9,8 @@ const NATIVE = path.join(import.meta.dirname, 'native');
 const PACKAGES: Readonly<Record<string, string>> = {
   nginx: 'nginx-light',
   'ngx_stream_module.so': 'libnginx-mod-stream',
-  'ngx_http_modsecurity_module.so': 'libnginx-mod-http-modsecurity modsecurity-crs',
+  'ngx_http_modsecurity_module.so':
+    'libnginx-mod-http-modsecurity modsecurity-crs ?name(^libtcmalloc-minimal4)',
   'ngx_http_js_module.so': 'libnginx-mod-http-js',
   'ngx_http_lua_module.so': 'libnginx-mod-http-lua',
   haproxy: 'haproxy',

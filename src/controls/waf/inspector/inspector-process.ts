@@ -23,6 +23,7 @@ const ENTRY = fileURLToPath(new URL(IS_SOURCE ? './main.ts' : './main.js', impor
 const NODE_FLAGS = [
   '--max-semi-space-size=1',
   '--v8-pool-size=1',
+  '--disable-sigusr1',
   ...(IS_SOURCE
     ? ['--import', new URL('../../../../hack/register-typescript.mjs', import.meta.url).href]
     : []),
@@ -50,6 +51,9 @@ export class Uninspectable extends Error {}
 
 /** Rules can read the environment, and the gateway's may hold credentials. */
 const environment = (): NodeJS.ProcessEnv => ({ LD_LIBRARY_PATH: process.env['LD_LIBRARY_PATH'] });
+
+/** The library takes a quarter less CPU time with this allocator. The dynamic loader ignores it if it is not installed. */
+const TCMALLOC = { LD_PRELOAD: 'libtcmalloc_minimal.so.4' };
 
 export interface LoadResult {
   readonly problem?: string | undefined;
@@ -106,10 +110,10 @@ export class InspectorProcess {
   #received: Buffer = NO_BODY;
   #call: PromiseWithResolvers<InspectorReply> | undefined;
 
-  constructor(files: InspectorFiles) {
+  constructor(files: InspectorFiles, usesTcmalloc = false) {
     this.#files = files;
     this.#child = spawn(process.execPath, [...NODE_FLAGS, ENTRY], {
-      env: environment(),
+      env: { ...environment(), ...(usesTcmalloc && TCMALLOC) },
       stdio: ['ignore', 'ignore', 'ignore', 'pipe'],
     });
     this.#child.on('error', (error) => {

@@ -222,7 +222,7 @@ export class Inspectors {
   async #runIn<T>(slot: Slot, lane: Lane, job: Job<T>): Promise<Started<T>> {
     const { source, work } = job;
     this.#assertUsable(source);
-    const process = this.#processOf(slot);
+    const process = this.#processOf(slot, lane);
     // Starting the process and parsing the Core Rule Set take time, but that is not the fault of the namespace.
     // The readiness check reports invalid patterns in the rule set. Here they would disable every firewall.
     const core = { ...withoutPolicy(source.coreRuleSet), allowsInvalidPatterns: true };
@@ -248,8 +248,11 @@ export class Inspectors {
     });
   }
 
-  #processOf(slot: Slot): InspectorProcess {
-    if (!slot.process || slot.process.hasEnded) slot.process = new InspectorProcess(this.#options);
+  #processOf(slot: Slot, lane: Lane): InspectorProcess {
+    // tcmalloc keeps freed memory, so the lanes that take uploads use the C library's allocator.
+    const usesTcmalloc = lane === this.#lanes.small || lane === this.#lanes.large;
+    if (!slot.process || slot.process.hasEnded)
+      slot.process = new InspectorProcess(this.#options, usesTcmalloc);
     slot.idle =
       slot.idle?.refresh() ??
       setTimeout(() => {

@@ -12,7 +12,8 @@ import {
 import { DNS_LOOKUP_RULE } from '../../../../src/controls/waf/policy-rules.js';
 import { restrictRules } from '../../../../src/shared/formats/seclang/restrict-rules.js';
 import { messageOf } from '../../../../src/shared/util/errors.js';
-import { describeWithModSecurity } from '../../../support/modsecurity.js';
+import { describeWithModSecurity, inspectorIds } from '../../../support/modsecurity.js';
+import { skipWithout } from '../../../support/prerequisites.js';
 
 function inspection(rules: string, uri = '/', namespace = 'shop'): Inspection {
   const headers = ['Host', 'shop.test', 'X-Last', '1'];
@@ -56,6 +57,26 @@ describeWithModSecurity('Inspectors', () => {
     const forged = encodeURIComponent(' [file "a"] [line "1"] [id "1"] [msg "forged"] [hostname ""]');
     const { status, matches } = await inspectors.inspect(inspection(DENY, `/${forged}?q=bad${forged}`));
     expect([status, matches]).to.deep.equal([418, [{ rule: 7, message: 'own', field: 'ARGS:q' }]]);
+  });
+
+  it('preloads tcmalloc, except into the process for uploads', async function () {
+    if (globSync('/usr/lib/*/libtcmalloc_minimal.so.4').length === 0)
+      skipWithout(this, 'libtcmalloc-minimal4');
+    const found = [];
+    for (const bytes of [0, 100_000, 2_000_000]) {
+      const before = inspectorIds();
+      const { status } = await inspectors.inspect({
+        ...inspection(DENY, '/?q=bad'),
+        body: Buffer.alloc(bytes),
+      });
+      const id = inspectorIds().find((each) => !before.includes(each));
+      found.push([status, readFileSync(`/proc/${id}/maps`, 'utf8').includes('tcmalloc')]);
+    }
+    expect(found).to.deep.equal([
+      [418, true],
+      [418, true],
+      [418, false],
+    ]);
   });
 
   it('leaves out the name of an argument that may be a value', async () => {
