@@ -4,10 +4,12 @@ import {
   type SchemaNode,
 } from '../../src/control-plane/apis/validation/schema-node.js';
 
-interface FieldRow {
+export interface FieldRow {
   readonly path: string;
   readonly value: string;
   readonly meaning: string;
+  /** The field must be set if its parent is. */
+  readonly isRequired: boolean;
 }
 
 /**
@@ -20,12 +22,25 @@ export function fieldRows(
   listed = new Map<string, string>(),
 ): readonly FieldRow[] {
   return Object.entries(node.properties ?? {}).flatMap(([name, field]) =>
-    rowsOf(field, prefix + name, listed),
+    rowsOf(field, { path: prefix + name, isRequired: requires(node, name) }, listed),
   );
 }
 
-function rowsOf(field: SchemaNode, path: string, listed: Map<string, string>): readonly FieldRow[] {
-  const row = { path, value: valueOf(field), meaning: (field.description ?? '').replaceAll('|', '\\|') };
+function requires({ required = [], properties }: SchemaNode, name: string): boolean {
+  return required.includes(name) && properties?.[name]?.default === undefined;
+}
+
+function rowsOf(
+  field: SchemaNode,
+  { path, isRequired }: Pick<FieldRow, 'path' | 'isRequired'>,
+  listed: Map<string, string>,
+): readonly FieldRow[] {
+  const row = {
+    path,
+    isRequired,
+    value: valueOf(field),
+    meaning: (field.description ?? '').replaceAll('|', '\\|'),
+  };
   const parent = field.items ?? field;
   const children = fieldRows(parent, field.items ? `${path}[].` : `${path}.`, listed);
   // The fields of a reference (name, namespace, port) need no rows of their own.
@@ -45,7 +60,7 @@ function valueOf(node: SchemaNode): string {
   if (values) return `map of ${valueOf(values)}`;
   const fields = Object.entries(node.properties ?? {});
   if (fields.length > 0 && fields.every(([, field]) => field.description === undefined))
-    return `\`{${fields.map(([name]) => name).join(', ')}}\``;
+    return `\`{${fields.map(([name]) => (requires(node, name) ? name : `${name}?`)).join(', ')}}\``;
   return node.items ? `list of ${valueOf(node.items)}` : plainValueOf(node);
 }
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 
-import { Type, type TProperties, type TSchema } from '@sinclair/typebox';
+import { Type, type TProperties } from '@sinclair/typebox';
 
 import { CLASS_PARAMETERS } from '../../src/control-plane/graph/nodes/class-parameters.js';
 import { OptionsSchema } from '../../src/options/schema.js';
@@ -19,8 +19,10 @@ import { cachePolicySettings } from '../../src/control-plane/apis/policy/trickst
 import { TricksterTrafficPolicySchema } from '../../src/control-plane/apis/policy/traffic/trickster-traffic-policy.js';
 import { RESPONSE_REASONS } from '../../src/shared/ir/cache-reasons.js';
 import { causeTables, proxyErrorTable } from './cause-tables.js';
-import { fieldRows } from './field-rows.js';
+import { table } from './markdown-table.js';
 import { liveKeys, optionRows } from './option-rows.js';
+import { policyReference } from './policy-reference.js';
+import { CACHE_SECTIONS, TRAFFIC_SECTIONS } from './policy-sections.js';
 import { meaningOf } from './repeated-options.js';
 import { SETTINGS_HEAD, settingsRows } from './settings-table.js';
 
@@ -34,13 +36,7 @@ const BOUNDARIES = JSON.parse(
   readFileSync(new URL('../boundaries.json', import.meta.url), 'utf8'),
 ) as Readonly<Record<'layers' | 'engine', Readonly<Record<string, Boundary>>>>;
 
-const FIELDS_HEAD = ['Field', 'Value', 'Meaning'];
-/** These lead the references, in this order. */
-const MOST_USED_FIELDS =
-  `authentication rateLimits ipACL backends requestBody compression errorPages waf redirects geoIP
-  denyHeaders filters responseRate mirror answer requestRewriter responseRewriter telemetry phase`.split(
-    /\s+/,
-  );
+/** These lead the reference, in this order. */
 const MOST_USED_SECTIONS =
   `kubernetes listeners caches logging access_log metrics tracing mgmt engine tls acme purge
   geoip`.split(/\s+/);
@@ -54,7 +50,6 @@ export const GENERATED_TABLES: Readonly<Record<string, Readonly<Record<string, (
         .join(', '),
     options: () =>
       sections(
-        '###',
         ['Key', 'Default', 'Meaning'],
         optionRows(Type.Object(inOrder(OptionsSchema['properties'] as TProperties, MOST_USED_SECTIONS))).map(
           (row) => [`\`${row.key}\``, row.default, linkedFromDocs(meaningOf(row))],
@@ -81,15 +76,11 @@ export const GENERATED_TABLES: Readonly<Record<string, Readonly<Record<string, (
   },
   'docs/reference/cache-status.md': { reasons: cacheReasons },
   'docs/reference/cache-policy.md': {
-    'policy fields': () => table(FIELDS_HEAD, fields(cachePolicySettings)),
+    'policy fields': () => policyReference(cachePolicySettings, CACHE_SECTIONS),
   },
   'docs/reference/traffic-policy.md': {
     'policy fields': () =>
-      sections(
-        '##',
-        FIELDS_HEAD,
-        fields(inOrder(TricksterTrafficPolicySchema.properties.spec.properties, MOST_USED_FIELDS)),
-      ),
+      policyReference(TricksterTrafficPolicySchema.properties.spec.properties, TRAFFIC_SECTIONS),
   },
   'docs/reference/known-headers.md': {
     'analytics cookies': () =>
@@ -161,11 +152,6 @@ function boundaries(folders: Readonly<Record<string, Boundary>>): string {
   );
 }
 
-function fields(settings: TProperties): readonly (readonly string[])[] {
-  const schema: TSchema = Type.Omit(Type.Object(settings), ['targetRefs', 'targetSelectors']);
-  return fieldRows(schema).map(({ path, value, meaning }) => [`\`${path}\``, value, meaning]);
-}
-
 /** Moves the properties named in `first` to the front. */
 function inOrder(properties: TProperties, first: readonly string[]): TProperties {
   const unknown = first.find((name) => !(name in properties));
@@ -175,14 +161,9 @@ function inOrder(properties: TProperties, first: readonly string[]): TProperties
 }
 
 /** A heading and a table for each top-level name in the first column. */
-function sections(level: string, head: readonly string[], rows: readonly (readonly string[])[]): string {
+function sections(head: readonly string[], rows: readonly (readonly string[])[]): string {
   return [...Map.groupBy(rows, ([path = '']) => /\w+/.exec(path)?.[0] ?? '')]
-    .map(([name, members]) => {
-      // The row of the object itself would repeat the heading, so its description introduces the table.
-      const [, value, purpose = ''] = members[0] ?? [];
-      const body = value === 'object' ? [purpose, table(head, members.slice(1))] : [table(head, members)];
-      return [`${level} \`${name}\``, ...body].join('\n\n');
-    })
+    .map(([name, members]) => `### \`${name}\`\n\n${table(head, members)}`)
     .join('\n\n');
 }
 
@@ -203,12 +184,6 @@ function pairs(head: readonly string[], meanings: Readonly<Record<string, string
     head,
     [...groups].map(([meaning, names]) => [codeList(names.join(' ')), meaning]),
   );
-}
-
-function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
-  return [head, head.map(() => '---'), ...rows]
-    .map((cells) => `| ${cells.join(' | ')} |`.replaceAll('|  |', '| |'))
-    .join('\n');
 }
 
 function classParameters(): string {

@@ -4,6 +4,8 @@ import type { TSchema } from '@sinclair/typebox';
 import { TricksterTrafficPolicySchema } from '../../src/control-plane/apis/policy/traffic/trickster-traffic-policy.js';
 import { fieldRows } from './field-rows.js';
 import type { OptionRow } from './option-rows.js';
+import { sectionOf } from './policy-reference.js';
+import { TRAFFIC_SECTIONS } from './policy-sections.js';
 
 /** By group of keys: the field of a traffic policy that it mirrors, and the keys that mean the same in both. */
 const AS_IN_POLICY: Readonly<Record<string, readonly [field: string, keys: string]>> = {
@@ -48,5 +50,6 @@ export function meaningOf({ key, default: value, meaning }: OptionRow): string {
   const field = POLICY_FIELDS.get(`${parent}.${name.replace(/_bytes$|_/g, '')}`.toLowerCase());
   if (!field || !(value.match(/[\w./-]+/g) ?? []).every((word) => field.meaning.includes(word)))
     throw new Error(`${key} has no field with the same default under ${parent} of the traffic policy`);
-  return `See [\`${field.path}\`](traffic-policy.md#${parent.replace(/\..*/, '').toLowerCase()}).`;
+  const anchor = sectionOf(field.path, TRAFFIC_SECTIONS).replace('.', '').toLowerCase();
+  return `See [\`${field.path}\`](traffic-policy.md#${anchor}).`;
 }

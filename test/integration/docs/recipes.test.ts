@@ -23,9 +23,9 @@ import { until } from '../../support/until.js';
 
 const CACHES_OR_GUARDS =
   /kind: TricksterCachePolicy|proxycache|ExternalAuth|\bcache\.\w+\(|\b(?:authentication|authenticators|caches|denyHeaders|geoIP|ipACL|ip_acls|rateLimits|rate_limiters|trusted_proxies|wafs?):/;
-/** `make apps` runs the guides against real programs. The reference only selects a rule set. */
+/** `make apps` runs the guides against real programs. The references only select a rule set, or show single fields. */
 const TESTED_ELSEWHERE =
-  /guides\/(?:wordpress|mediawiki|nextjs|registry|oidc|time-series)\.md|reference\/waf\.md/;
+  /guides\/(?:wordpress|mediawiki|nextjs|registry|oidc|time-series)\.md|reference\/(?:waf|\w+-policy)\.md/;
 /** The tests connect from loopback, and name the visitor's address as a load balancer would. */
 const SETTINGS =
   '{ listeners: { default: { trusted_proxies: [127.0.0.1] } }, kubernetes: { defaults: { filters: true } } }';

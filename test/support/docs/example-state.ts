@@ -8,9 +8,9 @@ import { merged } from '../merged.js';
 import type { TemporaryDirectory } from '../temporary-directory.js';
 import { type CodeBlock, codeBlocks, proseOf } from './pages.js';
 
-/** The first line of a YAML example that holds neither Kubernetes objects nor gateway configuration. */
+/** The first line of a YAML example that holds neither whole Kubernetes objects nor gateway configuration. */
 const FOREIGN_YAML =
-  /^# (~\/my-gateway\/(kustomization|service|workload|(\w+-)?values)\.yaml|Helm values|Prometheus)/;
+  /^spec:|^# (~\/my-gateway\/(kustomization|service|workload|(\w+-)?values)\.yaml|Helm values|Prometheus)/;
 
 /** The contents of the files that configuration examples name, by key. Any other file holds a secret. */
 const FILES: Readonly<Record<string, string>> = {
