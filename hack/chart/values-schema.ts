@@ -3,7 +3,8 @@ import { readFileSync } from 'node:fs';
 
 import { isMap, isScalar, parseDocument, type Scalar } from 'yaml';
 
-import { closedObject, configurationSchema, type JsonSchema } from '../schemas/json-schemas.js';
+import { configurationKeys } from '../schemas/configuration-schema.js';
+import { closedObject, type JsonSchema } from '../schemas/json-schema.js';
 
 const TEXT_OR_NUMBER = { type: ['string', 'number', 'null'] };
 const PORT = { type: ['integer', 'null'], minimum: 1, maximum: 65_535 };
@@ -22,7 +23,7 @@ const SPECIAL: Readonly<Record<string, JsonSchema>> = {
   terminationGracePeriodSeconds: { type: ['integer', 'null'], minimum: 1 },
   'diskCache.maxSize': TEXT_OR_NUMBER,
   'podDisruptionBudget.minAvailable': TEXT_OR_NUMBER,
-  config: configurationSchema(),
+  config: configurationKeys(),
 };
 
 const OF_PARENT_CHARTS = `

@@ -15,10 +15,12 @@ export function oneOf<const V extends string, Settings>(
   values: readonly V[],
   set: (value: V) => Settings,
 ): Reader<Settings> {
-  return (text) => {
+  const read: Reader<Settings> = (text) => {
     const value = values.find((candidate) => candidate === text);
     return value === undefined ? `"${text}" is not one of ${values.join(', ')}` : set(value);
   };
+  // The JSON schema of the configuration file offers the choices.
+  return Object.assign(read, { choices: values });
 }
 
 export function flag<Settings>(set: (value: boolean) => Settings): Reader<Settings> {

@@ -6,8 +6,13 @@ import { parseSize } from '../../util/text/size.js';
 /** A decoded value, or a description of the expected value. */
 export type Reading<T> = { readonly value: T } | { readonly problem: string };
 
-/** Decodes a value from the YAML parser. */
-export type Reader<T> = (given: unknown) => Reading<T>;
+/** Decodes a value from the YAML parser. The properties describe the valid values for the JSON schema. */
+export interface Reader<T> {
+  (input: unknown): Reading<T>;
+  readonly choices?: readonly string[];
+  readonly synonyms?: readonly string[];
+  readonly range?: readonly [least: number, most: number];
+}
 
 /** Reads a duration in milliseconds. */
 export const readDuration: Reader<number> = (given) =>
@@ -40,7 +45,7 @@ export function integerWithin(least: number, most: number): Reader<number> {
     most === Number.MAX_SAFE_INTEGER
       ? `from ${String(least)} on`
       : `from ${String(least)} to ${String(most)}`;
-  return (given) => {
+  const read: Reader<number> = (given) => {
     const text = plainText(given);
     const number = /^-?\d+$/.test(text) ? Number(text) : NaN;
     return orProblem(
@@ -48,6 +53,7 @@ export function integerWithin(least: number, most: number): Reader<number> {
       `must be a whole number ${range}`,
     );
   };
+  return Object.assign(read, { range: [least, most] as const });
 }
 
 /** Reads a number from 0 to 1. */
@@ -79,11 +85,12 @@ export function oneOf<const W extends string>(
   words: readonly W[],
   synonyms: ReadonlyMap<string, W> = new Map(),
 ): Reader<W> {
-  return (given) => {
+  const read: Reader<W> = (given) => {
     const word = plainText(given).toLowerCase();
     const known = words.find((each) => each === word) ?? synonyms.get(word);
     return orProblem(known, `must be one of ${words.join(', ')}`);
   };
+  return Object.assign(read, { choices: words, synonyms: [...synonyms.keys()] });
 }
 
 export const readAddressRange: Reader<string> = (given) =>
