@@ -16,3 +16,7 @@ docs: install ## regenerate the reference tables in docs/
 site: install hack/site/node_modules/.package-lock.json ## build the manual and the JSON schemas into build/site; SITE_URL=… REPOSITORY_URL=…
 	@$(NODE) hack/site/node_modules/vitepress/bin/vitepress.js build hack/site
 	@$(RUN_TYPESCRIPT) hack/generate-schemas.ts build/site/schemas
+
+.PHONY: check-site
+check-site: site ## test the site's search and layout in Chromium; SCREENSHOTS=1
+	@$(RUN_TYPESCRIPT) hack/check-site.ts

@@ -6,19 +6,21 @@ import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { posix, resolve } from 'node:path';
 
 import { brokenLinks } from './broken-links.mjs';
-import { githubAnchor, repositoryLinks, routeOf, wrappingKeys } from './markdown.mjs';
+import {
+  diagrams,
+  fieldAnchors,
+  githubAnchor,
+  labeledTables,
+  repositoryLinks,
+  routeOf,
+  wrappingKeys,
+} from './markdown.mjs';
+import { searchOptions } from './search.mjs';
 
 const ROOT = resolve(import.meta.dirname, '../../..');
 const SITE_URL = process.env.SITE_URL?.replace(/\/?$/, '/').replace(/^\/$/, '') || undefined;
 const REPOSITORY_URL = process.env.REPOSITORY_URL || undefined;
 const BASE = SITE_URL ? new URL(SITE_URL).pathname : '/';
-
-/** Keeps the last column of the reference tables in view, also on a phone. */
-const TABLE_STYLE = `html .vp-doc :is(th, td) { padding: 6px 10px }
-  @media (max-width: 640px) {
-    html .vp-doc :is(th, td) { padding: 6px; font-size: 13px }
-    html .vp-doc td + td:not([style]) { min-width: 5em; overflow-wrap: anywhere }
-  }`;
 
 /** @param {string} file */
 const read = (file) => readFileSync(`${ROOT}/${file}`, 'utf8');
@@ -80,11 +82,14 @@ export default {
     config: (markdown) =>
       markdown
         .use(repositoryLinks, ROOT, REPOSITORY_URL && `${REPOSITORY_URL}/blob/v${version}`)
-        .use(wrappingKeys),
+        .use(wrappingKeys)
+        .use(labeledTables)
+        .use(fieldAnchors)
+        .use(diagrams),
   },
   head: [
     ['link', { rel: 'icon', href: `${BASE}icon.svg` }],
-    ['style', {}, TABLE_STYLE],
+    ['style', {}, read('hack/site/.vitepress/style.css')],
   ],
   vite: { plugins: [ownVue] },
   buildEnd({ outDir, pages }) {
@@ -94,10 +99,7 @@ export default {
     if (broken.length > 0) throw new Error(`The site has broken links:\n${broken.join('\n')}`);
   },
   themeConfig: {
-    search: {
-      provider: 'local',
-      options: { detailedView: true, miniSearch: { searchOptions: { combineWith: 'AND' } } },
-    },
+    search: { provider: 'local', options: searchOptions },
     outline: [2, 3],
     nav: [
       { text: 'Manual', link: '/docs/' },
