@@ -26,4 +26,10 @@ const tools = await runTools([
   ...onFiles('format', ['prettier', '--check', '--ignore-unknown', '--log-level', 'warn'], changed),
 ]);
 const tests = relatedTests(changed);
-summarize([...tools, ...(await runMocha(tests.length > 0 ? [tests] : []))]);
+const outcomes = await runMocha(tests.length > 0 ? [tests] : []);
+console.log(
+  tests.length > 0
+    ? `Ran ${tests.length} related test files. \`make test\` runs the others.`
+    : `NO TEST RAN: none is related to the changed files (${changed.length}). Run \`make test\`, or set BASE to an earlier commit.`,
+);
+summarize([...tools, ...outcomes]);

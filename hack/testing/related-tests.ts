@@ -1,17 +1,34 @@
 import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 
-/** Changes in these folders are covered by the golden tests. */
-const TRANSLATED = /^(src\/control-plane\/(apis|graph|ingress|planning|translation)|test\/golden)\//;
+/** The tests that compare the schemas with the CRDs, the chart, the manual and the tables of settings. */
+const SCHEMA_TESTS = 'test/unit/{docs,config,control-plane/apis}/*.test.ts';
 
-/** The test files among the changed files, and the unit tests that import a changed file. */
+/** These tests depend on files that they do not import directly. */
+const INDIRECT: readonly (readonly [files: RegExp, tests: string])[] = [
+  [
+    /^(src\/control-plane\/(apis|graph|ingress|planning|translation)|test\/golden)\/|\/definition\.ts$/,
+    'test/golden/**/*.test.ts',
+  ],
+  [/^(src\/(control-plane\/apis|options)|crds|config|hack\/(chart|crds|docs|schemas))\//, SCHEMA_TESTS],
+  [
+    /^src\/controls\/(?!.*\/step\.ts$)|\/class-[\w-]*parameters\.ts$|^test\/interface\.snapshot/,
+    SCHEMA_TESTS,
+  ],
+  [/^src\/control-plane\/ingress\/annotations\//, 'test/unit/control-plane/ingress/*.test.ts'],
+  [/\.md$|^test\/(support\/settings|integration\/policy-fields)\//, 'test/unit/docs/*.test.ts'],
+];
+
+/** The test files among the changed files, the unit tests that import a changed file, and the tests of `INDIRECT`. */
 export function relatedTests(changed: readonly string[]): readonly string[] {
   const files = new Set(changed);
   return [
     ...new Set([
       ...changed.filter((file) => file.endsWith('.test.ts')),
       ...globSync('test/unit/**/*.test.ts').filter((test) => importsOf(test).some((file) => files.has(file))),
-      ...(changed.some((file) => TRANSLATED.test(file)) ? globSync('test/golden/**/*.test.ts') : []),
+      ...INDIRECT.flatMap(([pattern, tests]) =>
+        changed.some((file) => pattern.test(file)) ? globSync(tests) : [],
+      ),
     ]),
   ];
 }

@@ -3,6 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 
+import { builtFile } from './current-build.js';
 import { once, waitFor } from './until.js';
 
 const ROOT = path.resolve(import.meta.dirname, '../..');
@@ -30,7 +31,7 @@ export function gatewayCommand(
   words: readonly string[],
   { dist = 'dist', node = [process.execPath] }: CommandOptions = {},
 ): readonly [string, ...string[]] {
-  const main = path.resolve(ROOT, dist, 'src/main.js');
+  const main = dist === 'dist' ? builtFile('src/main.js') : path.resolve(ROOT, dist, 'src/main.js');
   if (!existsSync(main)) throw new Error(`${main} is missing: run make build`);
   return [...node, main, ...words];
 }

@@ -6,6 +6,7 @@ import { parse } from 'yaml';
 
 import { CLASS_PARAMETERS } from '../../../src/control-plane/graph/nodes/class-parameters.js';
 import { isRecord } from '../../../src/shared/util/is-record.js';
+import { ROWS } from '../../integration/policy-fields/rows/all.js';
 import { policyOf, SETTINGS } from '../../support/settings/settings.js';
 import { UNPROBED_FIELDS } from '../../support/settings/unprobed-fields.js';
 
@@ -46,6 +47,22 @@ function unprobedOf(schema: string): readonly string[] {
   );
 }
 
+const UNPROBED_FILE = 'test/support/settings/unprobed-fields.ts';
+
+/** Fails with one line for each difference, which names the field and the file to edit. */
+function expectListed(fields: readonly string[], listed: readonly string[], add: string, file: string): void {
+  const faults = [
+    ...fields.filter((field) => !listed.includes(field)).map((field) => `${field}: add ${add}`),
+    ...listed.filter((field) => !fields.includes(field)).map((field) => `${field}: remove it from ${file}`),
+  ];
+  if (faults.length > 0) expect.fail(faults.join('\n'));
+}
+
+function expectUnprobed(schema: string, withoutRow: readonly string[]): void {
+  const add = `a row in test/support/settings/rows, or list it under ${schema} in ${UNPROBED_FILE}`;
+  expectListed(withoutRow, unprobedOf(schema), add, UNPROBED_FILE);
+}
+
 describe('the table of settings', () => {
   const policies = SETTINGS.filter(({ value }) => value !== undefined).map((one) => policyOf(one, one.value));
   const crds = globSync('crds/*.trickstercache.org.yaml').map(
@@ -70,15 +87,27 @@ describe('the table of settings', () => {
       );
       const hasRow = (path: readonly string[]): boolean =>
         policies.some((one) => one.kind === kind && isSet(one.spec, path));
-      expect(fields.filter((path) => !hasRow(path)).map((path) => path.join('.'))).to.have.members(
-        unprobedOf(kind),
+      expectUnprobed(
+        kind,
+        fields.filter((path) => !hasRow(path)).map((path) => path.join('.')),
       );
     });
 
+  it('is complemented by a row for the effect of each field of TricksterCachePolicy', () => {
+    const [version] =
+      crds.find(({ spec }) => spec.names.kind === 'TricksterCachePolicy')?.spec.versions ?? [];
+    const fields = fieldsOf(version?.schema.openAPIV3Schema.properties?.['spec'] ?? {})
+      .map((path) => path.join('.'))
+      .filter((field) => !field.startsWith('target'));
+    const folder = 'test/integration/policy-fields/rows';
+    expectListed(fields, Object.keys(ROWS), `a row in ${folder}`, folder);
+  });
+
   it('has a row for each class parameter, or lists it as unprobed', () => {
     const probed = SETTINGS.flatMap(({ parameters = {} }) => Object.keys(parameters));
-    expect([...CLASS_PARAMETERS.keys()].filter((key) => !probed.includes(key))).to.have.members(
-      unprobedOf('class parameters'),
+    expectUnprobed(
+      'class parameters',
+      [...CLASS_PARAMETERS.keys()].filter((key) => !probed.includes(key)),
     );
   });
 });

@@ -6,6 +6,7 @@ import { expect } from 'chai';
 import { completionResponse } from '../../../../src/tools/cli/completion.js';
 import { createPlugin } from '../../../../src/tools/cli/plugin/plugin-program.js';
 import { createProgram } from '../../../../src/tools/cli/program.js';
+import { builtFile } from '../../../support/current-build.js';
 import { TemporaryDirectory } from '../../../support/temporary-directory.js';
 
 const gateway = createProgram(() => undefined);
@@ -51,7 +52,7 @@ describe('shell completion', () => {
 
   it('works in bash, with the script that the command prints', () => {
     const directory = new TemporaryDirectory();
-    const command = `#!/bin/sh\nexec "${process.execPath}" dist/src/main.js "$@"\n`;
+    const command = `#!/bin/sh\nexec "${process.execPath}" "${builtFile('src/main.js')}" "$@"\n`;
     chmodSync(directory.write('trickster-gateway', command), 0o755);
     const script = `eval "$(trickster-gateway completion bash)"
       COMP_WORDS=(trickster-gateway proxy --provider = g) COMP_CWORD=4; _trickster_gateway; echo "\${COMPREPLY[@]}"`;
@@ -62,7 +63,7 @@ describe('shell completion', () => {
   });
 
   it('gives kubectl the candidates of the plugin', () => {
-    const { stdout } = spawnSync(process.execPath, ['dist/src/kubectl-complete-trickster.js', 'dash'], {
+    const { stdout } = spawnSync(process.execPath, [builtFile('src/kubectl-complete-trickster.js'), 'dash'], {
       encoding: 'utf8',
     });
     expect(stdout).to.match(/^dashboard\t.+\n:4\n$/);
