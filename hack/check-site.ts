@@ -15,7 +15,7 @@ const SITE = 'build/site';
 const ORIGIN = 'http://127.0.0.1:8490';
 const QUERIES = parse(readFileSync('hack/site/queries.yaml', 'utf8')) as Readonly<Record<string, string>>;
 const PAGES = globSync('**/*.html', { cwd: SITE, exclude: ['404.html'] }).sort();
-const PHOTOGRAPHED = /traffic-policy|data-plane|quickstart/;
+const PHOTOGRAPHED = /traffic-policy|ARCHITECTURE|install/;
 
 const CLIPPED_BLOCKS = `[...document.querySelectorAll('.vp-doc pre')]
   .filter((block) => block.scrollWidth > block.clientWidth + 1)
