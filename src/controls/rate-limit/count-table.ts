@@ -207,22 +207,28 @@ export class CountTable {
     for (let index = 0; index < this.size; index++) if (counter.weight(this.entry(index)) === 0) expired++;
     if (4 * expired <= this.size) return;
     this.lock();
-    let kept = 0;
-    for (let index = 0; index < this.size; index++) {
-      const at = this.entry(index);
-      if (counter.weight(at) > 0)
-        this.#words.set(this.#words.subarray(at, at + ENTRY_WORDS), this.entry(kept++));
+    try {
+      let kept = 0;
+      for (let index = 0; index < this.size; index++) {
+        const at = this.entry(index);
+        if (counter.weight(at) > 0)
+          this.#words.set(this.#words.subarray(at, at + ENTRY_WORDS), this.entry(kept++));
+      }
+      this.#truncate(kept);
+    } finally {
+      this.unlock();
     }
-    this.#truncate(kept);
-    this.unlock();
   }
 
   /** Returns all memory to the pool. Requests that still use the limit are no longer counted. */
   close(): void {
     this.lock();
-    this.#header[IS_CLOSED] = 1;
-    this.#truncate(0);
-    this.unlock();
+    try {
+      this.#header[IS_CLOSED] = 1;
+      this.#truncate(0);
+    } finally {
+      this.unlock();
+    }
   }
 
   /** Returns the offset of the `HEAD` or `NEXT` word that points to the entry of a key, or -1. */

@@ -40,17 +40,20 @@ export class PublishedCounts {
       const at = table.entry(this.#next);
       if (unpublishedAt(at) <= 0) continue;
       table.lock();
-      const requests = unpublishedAt(at);
-      if (requests > 0) {
-        counter.add(at, PUBLISHED, requests);
-        taken.push({
-          key: table.keyAt(at),
-          window: counter.windowOf(at),
-          requests,
-          firstMs: counter.firstMsOf(at),
-        });
+      try {
+        const requests = unpublishedAt(at);
+        if (requests > 0) {
+          counter.add(at, PUBLISHED, requests);
+          taken.push({
+            key: table.keyAt(at),
+            window: counter.windowOf(at),
+            requests,
+            firstMs: counter.firstMsOf(at),
+          });
+        }
+      } finally {
+        table.unlock();
       }
-      table.unlock();
     }
     if (taken.length === most) table.touch();
     return taken;
@@ -61,12 +64,15 @@ export class PublishedCounts {
     const { table } = this;
     const { counter } = table;
     table.lock();
-    for (let index = 0; index < table.size; index++) {
-      const at = table.entry(index);
-      if (counter.windowOf(at) === window) counter.set(at, PUBLISHED, 0);
+    try {
+      for (let index = 0; index < table.size; index++) {
+        const at = table.entry(index);
+        if (counter.windowOf(at) === window) counter.set(at, PUBLISHED, 0);
+      }
+      table.touch();
+    } finally {
+      table.unlock();
     }
-    table.touch();
-    table.unlock();
     for (const count of received)
       this.#update(count, (at) => {
         counter.set(at, PUBLISHED, count.requests);
@@ -84,8 +90,11 @@ export class PublishedCounts {
   #update({ key, window }: UnpublishedCount, change: (at: number) => void): void {
     const { table } = this;
     table.lock();
-    const at = table.find(key);
-    if (at >= 0 && table.counter.windowOf(at) === window) change(at);
-    table.unlock();
+    try {
+      const at = table.find(key);
+      if (at >= 0 && table.counter.windowOf(at) === window) change(at);
+    } finally {
+      table.unlock();
+    }
   }
 }

@@ -41,9 +41,12 @@ class Charge implements RateCharge {
   refund(): void {
     const table = this.#table;
     table.lock();
-    const at = table.find(this.#key);
-    if (at >= 0) table.counter.refund(at, this.#window);
-    table.unlock();
+    try {
+      const at = table.find(this.#key);
+      if (at >= 0) table.counter.refund(at, this.#window);
+    } finally {
+      table.unlock();
+    }
   }
 }
 
@@ -145,31 +148,39 @@ export class RateGuard implements CompiledControl {
   #peek(key: CountKey): RateRefusal | undefined {
     const table = this.#table;
     const { counter } = table;
+    let waitMs: number;
     table.lock();
-    // A request that is not counted must not add a key, which could evict another.
-    const at = table.find(key);
-    if (at >= 0) counter.advance(at);
-    const waitMs = at >= 0 && counter.remaining(at) <= 0 ? counter.waitMs(at) : undefined;
-    table.unlock();
-    return waitMs === undefined ? undefined : this.#refusal(waitMs);
+    try {
+      // A request that is not counted must not add a key, which could evict another.
+      const at = table.find(key);
+      if (at < 0) return undefined;
+      counter.advance(at);
+      if (counter.remaining(at) > 0) return undefined;
+      waitMs = counter.waitMs(at);
+    } finally {
+      table.unlock();
+    }
+    return this.#refusal(waitMs);
   }
 
   #take(exchange: LimitExchange, key: CountKey): RateRefusal | undefined {
     const table = this.#table;
     const { counter } = table;
+    let left: number;
+    let resetMs: number;
     table.lock();
-    const at = table.open(key);
-    if (at < 0) {
+    try {
+      const at = table.open(key);
+      if (at < 0) return undefined;
+      left = counter.remaining(at) - 1;
+      if (left >= 0) {
+        counter.take(at);
+        table.touch();
+      }
+      resetMs = left > 0 ? counter.resetMs(at) : counter.waitMs(at);
+    } finally {
       table.unlock();
-      return undefined;
     }
-    const left = counter.remaining(at) - 1;
-    if (left >= 0) {
-      counter.take(at);
-      table.touch();
-    }
-    const resetMs = left > 0 ? counter.resetMs(at) : counter.waitMs(at);
-    table.unlock();
     if (left < 0) return this.#refusal(resetMs);
     exchange.charges = new Charge(table, key, exchange.charges);
     if (this.#limit.headers) this.#record(exchange, left, secondsOf(resetMs));
@@ -189,18 +200,27 @@ export class RateGuard implements CompiledControl {
   #enter(exchange: LimitExchange, key: CountKey): RateRefusal | undefined {
     const table = this.#table;
     const { counter } = table;
+    let epoch: number | undefined;
     table.lock();
-    const { epoch } = table;
-    const at = table.open(key);
-    const hasRoom = at >= 0 && counter.get(at, ACTIVE) < this.#limit.connections;
-    if (hasRoom) counter.add(at, ACTIVE, 1);
-    table.unlock();
-    if (!hasRoom) return at < 0 ? undefined : this.#refusal(0);
+    try {
+      const at = table.open(key);
+      if (at < 0) return undefined;
+      if (counter.get(at, ACTIVE) < this.#limit.connections) {
+        counter.add(at, ACTIVE, 1);
+        epoch = table.epoch;
+      }
+    } finally {
+      table.unlock();
+    }
+    if (epoch === undefined) return this.#refusal(0);
     exchange.atEnd(() => {
       table.lock();
-      const entry = epoch === table.epoch ? table.find(key) : -1;
-      if (entry >= 0) counter.add(entry, ACTIVE, -1);
-      table.unlock();
+      try {
+        const entry = epoch === table.epoch ? table.find(key) : -1;
+        if (entry >= 0) counter.add(entry, ACTIVE, -1);
+      } finally {
+        table.unlock();
+      }
     });
     return undefined;
   }

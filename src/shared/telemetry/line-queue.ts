@@ -94,8 +94,11 @@ export class LineQueue {
   /** Returns an empty queue to the start of its ring, so that the rest of the ring takes no memory. */
   #rewind(): void {
     if (!this.#tryLock(APPEND_LOCK)) return;
-    if (this.waitingBytes === 0) Atomics.store(this.#positions, 0, 0n);
-    this.#unlock(APPEND_LOCK);
+    try {
+      if (this.waitingBytes === 0) Atomics.store(this.#positions, 0, 0n);
+    } finally {
+      this.#unlock(APPEND_LOCK);
+    }
   }
 
   #copyIn(bytes: Buffer, limit: number): boolean {
@@ -104,14 +107,15 @@ export class LineQueue {
       if (holder !== FREE && Atomics.wait(this.#cells, APPEND_LOCK, holder, LOCK_WAIT_MS) === 'timed-out')
         return false;
     }
-    const fits = this.waitingBytes + bytes.length <= limit;
-    if (fits) {
+    try {
+      if (this.waitingBytes + bytes.length > limit) return false;
       const beforeWrap = bytes.copy(this.#ring, this.#offsetOf(APPENDED));
       bytes.copy(this.#ring, 0, beforeWrap);
       Atomics.add(this.#cells, APPENDED, bytes.length);
+      return true;
+    } finally {
+      this.#unlock(APPEND_LOCK);
     }
-    this.#unlock(APPEND_LOCK);
-    return fits;
   }
 
   /** As many whole lines as one atomic write takes, or a part of a longer line. */

@@ -50,15 +50,19 @@ export class SharedFlightTable implements FlightTable {
   }
 
   claim({ hash }: CacheKey, ended: (outcome: FlightOutcome) => void): FlightClaim | undefined {
+    let taken: number, at: number, turn: number;
     this.#lock.take();
-    const taken = this.#findRunning(hash);
-    const at = taken === NONE ? this.#find(hash, (position) => this.#get(position + OWNER) === 0) : taken;
-    const turn = this.#get(at + TURN);
-    if (taken !== NONE) {
-      Atomics.store(this.#cells, at + AWAITED, 1);
-      Atomics.add(this.#cells, at + WAITERS, 1);
-    } else if (at !== NONE) this.#occupy(at, hash);
-    this.#lock.give();
+    try {
+      taken = this.#findRunning(hash);
+      at = taken === NONE ? this.#find(hash, (position) => this.#get(position + OWNER) === 0) : taken;
+      turn = this.#get(at + TURN);
+      if (taken !== NONE) {
+        Atomics.store(this.#cells, at + AWAITED, 1);
+        Atomics.add(this.#cells, at + WAITERS, 1);
+      } else if (at !== NONE) this.#occupy(at, hash);
+    } finally {
+      this.#lock.give();
+    }
     if (taken !== NONE) {
       void this.#wait(at, turn).then(ended);
       return undefined;
@@ -69,9 +73,12 @@ export class SharedFlightTable implements FlightTable {
 
   leave({ hash }: CacheKey): void {
     this.#lock.take();
-    const at = this.#findRunning(hash);
-    if (at !== NONE && this.#get(at + WAITERS) > 0) Atomics.sub(this.#cells, at + WAITERS, 1);
-    this.#lock.give();
+    try {
+      const at = this.#findRunning(hash);
+      if (at !== NONE && this.#get(at + WAITERS) > 0) Atomics.sub(this.#cells, at + WAITERS, 1);
+    } finally {
+      this.#lock.give();
+    }
   }
 
   /**
@@ -79,18 +86,24 @@ export class SharedFlightTable implements FlightTable {
    */
   forget(thread: number): boolean {
     if (!this.#lock.inherit(thread) && !this.#lock.tryTake()) return false;
-    for (let position = 0; position < SLOTS; position++) {
-      const at = HEADER_CELLS + position * CELLS;
-      if (this.#get(at + OWNER) === thread + 1) this.#end(at, FAILED);
+    try {
+      for (let position = 0; position < SLOTS; position++) {
+        const at = HEADER_CELLS + position * CELLS;
+        if (this.#get(at + OWNER) === thread + 1) this.#end(at, FAILED);
+      }
+    } finally {
+      this.#lock.give();
     }
-    this.#lock.give();
     return true;
   }
 
   readonly #release = (at: number, outcome: FlightOutcome): void => {
     this.#lock.take();
-    this.#end(at, outcome);
-    this.#lock.give();
+    try {
+      this.#end(at, outcome);
+    } finally {
+      this.#lock.give();
+    }
   };
 
   #occupy(at: number, hash: number): void {
