@@ -23,7 +23,7 @@ export function readOptionValues(
   if ('problems' in parsed) return parsed;
   const present = withoutAbsent(OptionsSchema, parsed.value);
   // Defaults are applied twice, because the default value of a record has members with defaults of their own.
-  const given: unknown = Value.Default(OptionsSchema, overlaid(present, overrides));
+  const given: unknown = Value.Default(OptionsSchema, mergeOverrides(present, overrides));
   const values: unknown = Value.Default(OptionsSchema, given);
   const problems = describeErrors(OptionsSchema, values);
   return isRecord(values) && problems.length === 0 ? { values } : { problems };
@@ -46,12 +46,12 @@ function withoutAbsent(schema: TSchema | undefined, given: unknown): unknown {
   );
 }
 
-function overlaid(below: unknown, above: unknown): unknown {
+function mergeOverrides(below: unknown, above: unknown): unknown {
   if (!isRecord(above)) return above;
   if (!isRecord(below)) return below; // Not a mapping, which the schema reports.
   const changed = Object.entries(above).map(([key, value]) => [
     key,
-    key in below ? overlaid(below[key], value) : value,
+    key in below ? mergeOverrides(below[key], value) : value,
   ]);
   return { ...below, ...Object.fromEntries(changed) };
 }

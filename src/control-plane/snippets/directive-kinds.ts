@@ -43,7 +43,7 @@ export function restrictsAccess(directive: Directive): boolean {
 }
 
 /** Whether a snippet that is not applied at all leaves something unprotected. */
-export function protectsSomething(text: string): boolean {
+export function hasAccessRestriction(text: string): boolean {
   const parsed = parseDirectives(text);
   if ('directives' in parsed) return allDirectives(parsed.directives).some(refusesRequests);
   return text.split(/\W+/).some((word) => RESTRICTING.test(word) || REQUEST_HEADER_SETTERS.test(word));

@@ -22,7 +22,7 @@ export class KubeEventSink implements EventSink {
   readonly #options: KubeEventSinkOptions;
   #events: readonly PlannedEvent[] = [];
   #term: LeadershipTerm | undefined;
-  /** What was there when the term began may have been recorded already. */
+  /** The previous leader may already have recorded the Events that existed when this term began. */
   #takingOver = true;
   #subscription: Subscription | undefined;
 

@@ -11,11 +11,11 @@ export function tracedClient(client: Client, clock: Clock, consumer: SpanConsume
     recovered$: client.recovered$,
     get: (path, signal) => client.get(path, signal),
     replace: async (path, body, signal) => {
-      const take = consumer();
-      if (!take) return client.replace(path, body, signal);
+      const exportSpans = consumer();
+      if (!exportSpans) return client.replace(path, body, signal);
       const startMs = clock.now();
       const notify = (failure?: string): void => {
-        take(
+        exportSpans(
           passSpans({
             name: 'kgw.status',
             startMs,

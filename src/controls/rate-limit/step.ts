@@ -59,12 +59,12 @@ export class RateGuard implements CompiledControl {
   readonly #table: CountTable;
   readonly #excepted: NetworkTable | undefined;
   readonly #name: string;
-  readonly #start: string;
+  readonly #headerPrefix: string;
   readonly #policy: string;
   readonly #policyField: FieldBlock;
-  /** `;t=` and the seconds, which are the same for many requests. */
-  #end = '';
-  #endSeconds = -1;
+  /** The end of the RateLimit header (`;t=` and the seconds) is kept, because it is the same for many requests. */
+  #headerSuffix = '';
+  #suffixSeconds = -1;
 
   constructor(limit: RateLimit, table: CountTable) {
     this.#limit = limit;
@@ -78,7 +78,7 @@ export class RateGuard implements CompiledControl {
     if (exceptAddresses.length > 0)
       this.#excepted = new NetworkTable(exceptAddresses.map((network) => ({ network, verdict: 1 })));
     this.#name = JSON.stringify(limit.name.replace(/[^ !#-[\]-~]/g, '_'));
-    this.#start = `${this.#name};r=`;
+    this.#headerPrefix = `${this.#name};r=`;
     this.#policy = `${this.#name};q=${String(limit.requests)};w=${String(Math.ceil(limit.windowMs / 1000))}`;
     this.#policyField = new FieldBlock(['ratelimit-policy', this.#policy]);
   }
@@ -114,7 +114,7 @@ export class RateGuard implements CompiledControl {
       return undefined;
     }
     const refusal = requests > 0 ? this.#take(exchange, key) : undefined;
-    if (!refusal) return connections > 0 ? this.#enter(exchange, key) : undefined;
+    if (!refusal) return connections > 0 ? this.#acquireSlot(exchange, key) : undefined;
     exchange.refundCharges(refusal);
     return refusal;
   }
@@ -189,15 +189,15 @@ export class RateGuard implements CompiledControl {
 
   /** With several limits, each adds an element to the list. */
   #record(exchange: LimitExchange, left: number, seconds: number): void {
-    if (seconds !== this.#endSeconds) {
-      this.#endSeconds = seconds;
-      this.#end = `;t=${String(seconds)}`;
+    if (seconds !== this.#suffixSeconds) {
+      this.#suffixSeconds = seconds;
+      this.#headerSuffix = `;t=${String(seconds)}`;
     }
-    const own = this.#start + String(left) + this.#end;
-    exchange.rateLimit = exchange.rateLimit === '' ? own : `${exchange.rateLimit}, ${own}`;
+    const element = this.#headerPrefix + String(left) + this.#headerSuffix;
+    exchange.rateLimit = exchange.rateLimit === '' ? element : `${exchange.rateLimit}, ${element}`;
   }
 
-  #enter(exchange: LimitExchange, key: CountKey): RateRefusal | undefined {
+  #acquireSlot(exchange: LimitExchange, key: CountKey): RateRefusal | undefined {
     const table = this.#table;
     const { counter } = table;
     let epoch: number | undefined;

@@ -52,7 +52,7 @@ export class GuardedTransport implements Transport {
   }
 }
 
-/** Where a connection does not reveal its descriptor, the next free one is as good a measure. */
+/** Returns the connection's file descriptor, or else the next free one. Either shows how many descriptors are in use. */
 function descriptorOf({ fd = -1 }: Connection): number {
   if (fd >= 0) return fd;
   try {

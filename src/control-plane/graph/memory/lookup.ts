@@ -22,7 +22,7 @@ export function viewOf<Rows, K extends keyof Rows>(lookup: Lookup<Rows>, table: 
 
 /** A result with all the inputs and lookups that it was computed from. */
 export interface Recorded<Rows, T> {
-  /** The object itself, and whatever was not looked up. */
+  /** The object, and any other input that is not read through `Lookup`. */
   readonly inputs: readonly unknown[];
   readonly reads: readonly TableRead<Rows>[];
   readonly result: T;
@@ -45,19 +45,19 @@ export function renew<Rows, T>(
 ): Recorded<Rows, T> {
   if (known && sameItems(known.inputs, inputs) && stillTrue(known.reads, tables)) return known;
   // The rules of a route mostly make the same lookups, so each is recorded once.
-  const responses = new Map<string, TableRead<Rows>>();
+  const reads = new Map<string, TableRead<Rows>>();
   const result = compute({
     find: (table, key) => {
       const value = tables[table].get(key);
-      responses.set(`${String(table)}/${key}`, { table, key, value });
+      reads.set(`${String(table)}/${key}`, { table, key, value });
       return value;
     },
   });
-  return { inputs, reads: [...responses.values()], result: shareStructure(known?.result, result) };
+  return { inputs, reads: [...reads.values()], result: shareStructure(known?.result, result) };
 }
 
-function stillTrue<Rows>(responses: readonly TableRead<Rows>[], tables: Views<Rows>): boolean {
-  for (const { table, key, value } of responses) if (tables[table].get(key) !== value) return false;
+function stillTrue<Rows>(reads: readonly TableRead<Rows>[], tables: Views<Rows>): boolean {
+  for (const { table, key, value } of reads) if (tables[table].get(key) !== value) return false;
   return true;
 }
 

@@ -40,7 +40,7 @@ export interface RuleFault {
   readonly reason: 'UnsupportedValue' | 'IncompatibleFilters';
   /** Names the field. */
   readonly cause: Message;
-  /** The patterns of the rule are valid, but must not be compiled. */
+  /** The rule's regular expressions exceed the size limit of their namespace, so they must not be compiled. */
   readonly dropsPatterns?: boolean;
 }
 

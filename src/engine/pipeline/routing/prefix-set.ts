@@ -17,7 +17,7 @@ const NONE = -1;
 export class PrefixSet {
   /** Longest first. */
   readonly #prefixes: readonly string[];
-  /** Parallel to the prefixes. */
+  /** For each prefix, the index of the longest other prefix that it begins with. */
   readonly #shorter: readonly number[];
   /** Absent when the prefixes are compared. */
   readonly #trie: Node | undefined;

@@ -50,7 +50,7 @@ export class FrameSizer<S extends SizedStream> {
   /**
    * Whether the stream's `left` pending bytes are too few to send, and should be merged with its next chunk.
    */
-  gathers(stream: S, left: number): boolean {
+  shouldCoalesce(stream: S, left: number): boolean {
     return left < MIN_FRAME && stream.expectsMore && this.#wait(stream, false);
   }
 

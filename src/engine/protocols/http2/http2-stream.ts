@@ -205,7 +205,7 @@ export abstract class Http2Stream {
       const left = this.#outEnd - this.#outStart;
       let length = left;
       if (left > 0) {
-        if (host.sizer?.gathers(this, left)) {
+        if (host.sizer?.shouldCoalesce(this, left)) {
           this.detachOutput();
           return true;
         }

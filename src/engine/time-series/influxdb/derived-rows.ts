@@ -75,20 +75,20 @@ function derive(cells: readonly Cell[], derivative: Derivative, stepMs: number):
 }
 
 /** JSON does not show whether a whole number is an integer or a float. Up to 2^53, both give the same result. */
-function numberOf(text: string, { isOfFloats }: Derivative): number {
+function numberOf(text: string, { returnsFloat }: Derivative): number {
   const value = Number(text);
-  if (Number.isNaN(value) || (!isOfFloats && INTEGER.test(text) && !Number.isSafeInteger(value)))
+  if (Number.isNaN(value) || (!returnsFloat && INTEGER.test(text) && !Number.isSafeInteger(value)))
     throw new UncacheableResponse(DERIVATIVE_TYPE);
   return value;
 }
 
 /** The difference of unsigned integers wraps around. */
-function mayWrap({ isRate, isOfFloats }: Derivative, texts: readonly string[]): boolean {
-  return !isRate && !isOfFloats && texts.every((text) => /^\d+$/.test(text));
+function mayWrap({ isRate, returnsFloat }: Derivative, texts: readonly string[]): boolean {
+  return !isRate && !returnsFloat && texts.every((text) => /^\d+$/.test(text));
 }
 
-function scaled(value: number, { isRate, isOfFloats, factors }: Derivative): string {
-  const limit = isRate || isOfFloats ? Number.MAX_VALUE : Number.MAX_SAFE_INTEGER;
+function scaled(value: number, { isRate, returnsFloat, factors }: Derivative): string {
+  const limit = isRate || returnsFloat ? Number.MAX_VALUE : Number.MAX_SAFE_INTEGER;
   const checked = (result: number): number => {
     if (!(Math.abs(result) <= limit)) throw new UncacheableResponse(DERIVATIVE_TYPE);
     return result;

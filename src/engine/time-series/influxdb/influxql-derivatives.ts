@@ -14,7 +14,7 @@ export interface Derivative {
   /** The time that a rate refers to, in ns. Default: the length of a bucket. */
   readonly unitNs: number | undefined;
   /** The aggregate is a float, whatever the type of its field. */
-  readonly isOfFloats: boolean;
+  readonly returnsFloat: boolean;
   readonly factors: readonly Factor[];
 }
 
@@ -60,7 +60,7 @@ function hasDerivative(reader: TokenReader): boolean {
 
 interface Column {
   readonly derivative: Derivative;
-  readonly called: string;
+  readonly functionName: string;
   readonly aggregate: string;
   readonly kind: InfluxColumn;
   /** In quotes. */
@@ -73,20 +73,26 @@ function readColumn(reader: TokenReader): Column {
     factors.push(readFactor(reader, '*'));
     reader.next();
   }
-  // A column without a derivative would read another part of the first bucket.
-  const called = FUNCTIONS.find((name) => reader.accept(name, '('));
-  if (called === undefined) throw new NotSplittable(IN_EXPRESSION);
-  const isRate = called.endsWith('derivative');
-  const isOfFloats = reader.is('mean') || reader.is('median');
+  // Every column must be a derivative, because a plain aggregate covers a different time range in the first bucket.
+  const functionName = FUNCTIONS.find((name) => reader.accept(name, '('));
+  if (functionName === undefined) throw new NotSplittable(IN_EXPRESSION);
+  const isRate = functionName.endsWith('derivative');
+  const returnsFloat = reader.is('mean') || reader.is('median');
   const start = reader.position;
   const kind = readCall(reader);
   if (kind === 'computed') throw new NotSplittable(IN_EXPRESSION);
   const aggregate = reader.statement.slice(start, reader.lastEnd);
   const unitNs = isRate ? readUnit(reader) : undefined;
   reader.expect(')');
-  factors.push(...readFactors(reader, isRate || isOfFloats));
-  const derivative = { isRate, isNonNegative: called.startsWith('non_'), unitNs, isOfFloats, factors };
-  return { derivative, called, aggregate, kind, alias: readAlias(reader) };
+  factors.push(...readFactors(reader, isRate || returnsFloat));
+  const derivative = {
+    isRate,
+    isNonNegative: functionName.startsWith('non_'),
+    unitNs,
+    returnsFloat,
+    factors,
+  };
+  return { derivative, functionName, aggregate, kind, alias: readAlias(reader) };
 }
 
 function readUnit(reader: TokenReader): number | undefined {
@@ -123,12 +129,13 @@ function readAlias(reader: TokenReader): string | undefined {
 function namesOf(columns: readonly Column[]): readonly string[] {
   const taken = new Set(columns.map(({ alias }) => alias));
   const counts = new Map<string, number>();
-  return columns.map(({ alias, called }) => {
+  return columns.map(({ alias, functionName }) => {
     if (alias !== undefined) return alias;
-    const nameAt = (count: number): string => (count === 0 ? `"${called}"` : `"${called}_${String(count)}"`);
-    let count = counts.get(called) ?? 0;
+    const nameAt = (count: number): string =>
+      count === 0 ? `"${functionName}"` : `"${functionName}_${String(count)}"`;
+    let count = counts.get(functionName) ?? 0;
     while (taken.has(nameAt(count))) count += 1;
-    counts.set(called, count + 1);
+    counts.set(functionName, count + 1);
     return nameAt(count);
   });
 }

@@ -71,8 +71,8 @@ export interface RuleTraffic {
 }
 
 /**
- * The TricksterTrafficPolicies of the cluster. All policies of a target apply. Where only one can, the oldest
- * does.
+ * The TricksterTrafficPolicies of the cluster. All policies of a target apply. For a field that allows only one
+ * value, the oldest policy wins.
  */
 export interface TricksterTraffic extends PolicyAttachments<TricksterTrafficNode> {
   /** The keys of the targets whose policies apply to a served HTTPRoute or GRPCRoute. */
@@ -206,7 +206,7 @@ export function addressPoliciesOf(
   ];
 }
 
-/** Translation takes the controls from the listeners, so a stream route only makes their policies effective. */
+/** A TCP, TLS or UDP route gets its controls from its listeners, so this only records which policies are in use. */
 function applyToStream(
   { parents }: RouteNode,
   gateway: string,

@@ -1,5 +1,5 @@
 import type { Ingress } from '../../../apis/ingress/ingress.js';
-import { protectsSomething } from '../../../snippets/directive-kinds.js';
+import { hasAccessRestriction } from '../../../snippets/directive-kinds.js';
 import { type AnnotationReader, readFlag } from '../annotation-reader.js';
 import type { ReadingContext } from '../dialect.js';
 import type { IngressFeatures } from '../ingress-features.js';
@@ -43,7 +43,7 @@ export function readTlsPassthrough(
   for (const name of [...GUARDS, ...SNIPPETS]) {
     const text = annotations.text(name);
     if (text === undefined || readFlag(text) === false) continue;
-    if (GUARDS.includes(name) || protectsSomething(text))
+    if (GUARDS.includes(name) || hasAccessRestriction(text))
       annotations.report({
         ...annotations.originOf(name),
         type: 'unsupported',

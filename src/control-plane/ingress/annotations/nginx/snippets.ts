@@ -1,5 +1,5 @@
 import type { Ingress } from '../../../apis/ingress/ingress.js';
-import { protectsSomething } from '../../../snippets/directive-kinds.js';
+import { hasAccessRestriction } from '../../../snippets/directive-kinds.js';
 import {
   allDirectives,
   parseDirectives,
@@ -94,7 +94,7 @@ export function readSnippet(
   const parsed = parseDirectives(text);
   const origin = annotations.originOf(name, text);
   if ('directives' in parsed) return [{ context, origin, directives: parsed.directives }];
-  const isGuard = context === 'auth' || (name !== 'http-snippet' && protectsSomething(text));
+  const isGuard = context === 'auth' || (name !== 'http-snippet' && hasAccessRestriction(text));
   annotations.report({ ...origin, type: 'invalid', message: `has a syntax error: ${parsed.error}`, isGuard });
   // A broken server snippet closes the whole host, so that the host's other Ingresses cannot bypass it.
   return isGuard && context === 'server'

@@ -1,5 +1,5 @@
 import type { Ingress } from '../../../apis/ingress/ingress.js';
-import { overwrittenHeaders, protectsSomething } from '../../../snippets/directive-kinds.js';
+import { overwrittenHeaders, hasAccessRestriction } from '../../../snippets/directive-kinds.js';
 import { parseDirectives } from '../../../snippets/parse-directives.js';
 import { readFlag } from '../annotation-reader.js';
 import type { IngressFeatures } from '../ingress-features.js';
@@ -16,10 +16,10 @@ const GUARDS: ReadonlyMap<string, (value: string) => boolean> = new Map([
   ['auth-tls-secret', isSet],
   ['auth-type', isSet],
   ['auth-url', isSet],
-  ['configuration-snippet', protectsSomething],
+  ['configuration-snippet', hasAccessRestriction],
   ['denylist-source-range', isSet],
   ['enable-modsecurity', isOn],
-  ['server-snippet', protectsSomething],
+  ['server-snippet', hasAccessRestriction],
   ['whitelist-source-range', isRestricted],
 ]);
 
