@@ -335,8 +335,8 @@ spec:
                       pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                       type: string
                     minTTL:
-                      description: Minimum freshness lifetime of successful responses that specify one. Does not apply to private,
-                        no-cache or no-store responses.
+                      description: Minimum freshness lifetime of successful responses that specify one. Does not apply to private or
+                        no-store responses; see noCache.
                       maxLength: 64
                       pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                       type: string
@@ -347,11 +347,19 @@ spec:
                       pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                       type: string
                     overrideTTL:
-                      description: Replaces the freshness lifetime of successful responses. Does not apply to errors, or to private,
-                        no-cache or no-store responses.
+                      description: Replaces the freshness lifetime of successful responses. Does not apply to errors, or to private
+                        or no-store responses; see noCache.
                       maxLength: 64
                       pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                       type: string
+                    noCache:
+                      description: Honor (default) revalidates a no-cache response on every request. With Ignore, the policy's
+                        minTTL, defaultTTL, overrideTTL and statusTTLs apply to it. Never overrides private or
+                        no-store.
+                      type: string
+                      enum:
+                        - Honor
+                        - Ignore
                     statusTTLs:
                       description: "Freshness lifetime by status code, such as {\"404\": 10s}. Overrides the response's own lifetime
                         and the negative cache."

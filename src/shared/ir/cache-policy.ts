@@ -59,6 +59,8 @@ export interface CachePolicy {
   readonly overrideTtlMs?: number;
   /** The lower bound in ms for the TTL that successful responses specify. */
   readonly minTtlMs?: number;
+  /** The TTLs of the policy also apply to responses with `no-cache`. */
+  readonly ignoresNoCache?: boolean;
   /** Status → TTL in ms, regardless of what the response specifies. */
   readonly statusTtls?: Readonly<Record<string, number>>;
   /**

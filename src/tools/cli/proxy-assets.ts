@@ -10,7 +10,7 @@ export const ASSET_CACHING = {
   bypass: { requestCookies: 'NeverStore' },
   strip: { cookies: ['*'] },
   responseHeaders: { '-Set-Cookie': '' },
-  freshness: { defaultTTL: '5m' },
+  freshness: { defaultTTL: '5m', minTTL: '5m', noCache: 'Ignore' },
 };
 
 export function parseAssetPrefixes(texts: readonly string[]): readonly string[] {

@@ -30,6 +30,7 @@ const CACHE_POLICY: Readonly<Record<Exclude<keyof CachePolicy, 'key'>, Term>> = 
   defaultTtlMs: 'freshness.defaultTTL',
   overrideTtlMs: 'freshness.overrideTTL',
   minTtlMs: 'freshness.minTTL',
+  ignoresNoCache: 'freshness.noCache',
   statusTtls: 'freshness.statusTTLs',
   heuristicPercent: 'freshness.heuristicPercent',
   heuristicMaxMs: 'freshness.heuristicMax',

@@ -52,6 +52,7 @@ function warningsOf(...documents: readonly string[]): readonly string[] {
 describe('validate, for cache policies', () => {
   for (const [settings, field] of [
     ['freshness: {defaultTTL: 1m}', 'freshness.defaultTTL'],
+    ['freshness: {noCache: Ignore}', 'freshness.noCache'],
     ['freshness: {minTTL: 1m}, bypass: {cookies: [session]}', 'freshness.minTTL'],
     ["freshness: {overrideTTL: 1m}, bypass: {cookies: ['*'], exceptCookies: ['*']}", 'freshness.overrideTTL'],
     ["freshness: {statusTTLs: {'200': 1m}}", 'freshness.statusTTLs'],

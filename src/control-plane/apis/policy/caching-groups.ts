@@ -81,13 +81,17 @@ const freshness = Type.Optional(
         "How long a cached response is served without revalidation, at most. Only the policy's stale settings extend it, and the backend's stale-if-error in an outage.",
       ),
       minTTL: tricksterDuration(
-        'Minimum freshness lifetime of successful responses that specify one. Does not apply to private, no-cache or no-store responses.',
+        'Minimum freshness lifetime of successful responses that specify one. Does not apply to private or no-store responses; see noCache.',
       ),
       defaultTTL: tricksterDuration(
         'Freshness lifetime of successful responses that specify none. Does not apply to errors, or to private or no-store responses.',
       ),
       overrideTTL: tricksterDuration(
-        'Replaces the freshness lifetime of successful responses. Does not apply to errors, or to private, no-cache or no-store responses.',
+        'Replaces the freshness lifetime of successful responses. Does not apply to errors, or to private or no-store responses; see noCache.',
+      ),
+      noCache: choice(
+        ['Honor', 'Ignore'],
+        "Honor (default) revalidates a no-cache response on every request. With Ignore, the policy's minTTL, defaultTTL, overrideTTL and statusTTLs apply to it. Never overrides private or no-store.",
       ),
       statusTTLs: statusDurations(
         'Freshness lifetime by status code, such as {"404": 10s}. Overrides the response\'s own lifetime and the negative cache.',

@@ -59,6 +59,7 @@ export const CACHING_FIELDS: readonly SettingField[] = [
     'freshness.overrideTTL',
     duration((overrideTtlMs) => ({ overrideTtlMs })),
   ),
+  field('freshness.noCache', (noCache) => ({ ignoresNoCache: noCache === 'Ignore' })),
   field('freshness.statusTTLs', statusTtlsOf),
   field('freshness.heuristicPercent', (heuristicPercent) => ({ heuristicPercent })),
   field(

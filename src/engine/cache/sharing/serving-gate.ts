@@ -8,7 +8,7 @@ import { FieldList } from '../../pipeline/exchange/message/fields.js';
 import { isHtml, VARIANT_INDEX_STATUS } from '../keys/variants.js';
 import { isSelected } from '../keys/vary.js';
 import { type CacheControl, cacheControlOf } from '../semantics/cache-control.js';
-import { type ArrivedResponse, givenLifetime } from '../semantics/lifetime.js';
+import type { ArrivedResponse } from '../semantics/lifetime.js';
 import type { Bypass } from '../semantics/request-rules.js';
 import { NO_TERMS, type RequestTerms } from '../semantics/request-terms.js';
 import type { Description } from '../stored-response.js';
@@ -16,6 +16,7 @@ import type { CacheKey } from '../stores/cache-key.js';
 import type { CacheStore, StoredObject } from '../stores/cache-store.js';
 import type { Consent, Requester } from './requester.js';
 import {
+  backendLifetime,
   consentRefusal,
   isPreconditionError,
   isShared,
@@ -344,7 +345,7 @@ function limitsOf(
   const lifetimeMs = Math.min(
     // A snippet's lifetime cannot have changed, because editing the snippet changes the key.
     exchange.cacheDirectives?.snippet?.setsLifetime ? Infinity : (lifetimeUnder(rules, head, head) ?? 0),
-    consent ? (givenLifetime(head, head) ?? 0) : Infinity,
+    consent ? backendLifetime(head, head) : Infinity,
   );
   return lifetimeMs < terms.lifetimeMs ? { ...policy, lifetimeMs } : policy;
 }

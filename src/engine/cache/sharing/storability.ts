@@ -28,6 +28,7 @@ export interface StoringRules extends FreshnessRules {
   /** The policy's own lifetimes in ms by status. They take precedence over `negativeTtls`. */
   readonly statusTtls?: Readonly<Record<string, number>>;
   readonly storesWithoutCookies?: boolean;
+  readonly ignoresNoCache?: boolean;
 }
 
 /**
@@ -50,12 +51,12 @@ export function assess(
   const withheld = withheldBy(directives, rules);
   const refusal = refusalOf(response, directives, withheld) ?? consentRefusal(directives, consent);
   if (refusal !== undefined) return refusal;
-  const declaredMs = givenLifetime(response, control) ?? 0;
+  const declaredMs = backendLifetime(response, control);
   const given = lifetimeUnder(rules, response, control);
   const lifetimeMs = Math.min(given ?? 0, consent ? declaredMs : Infinity);
-  const alwaysValidate = isBare(directives, 'no-cache');
+  const alwaysValidate = lifetimeMs === 0 && isBare(directives, 'no-cache');
   // A response with neither a freshness lifetime nor a validator could never be reused.
-  if ((lifetimeMs === 0 || alwaysValidate) && !hasValidator(fields))
+  if (lifetimeMs === 0 && !hasValidator(fields))
     return alwaysValidate ? 'no-cache' : lifetimeRefusal(status, given);
   const { mustRevalidate, staleWhileRevalidateMs, staleIfErrorMs } = staleTerms(directives);
   const terms: DraftTerms = {
@@ -73,12 +74,23 @@ export function assess(
   return terms;
 }
 
+/** The lifetime that the backend allows. `no-cache` overrides `max-age` and Expires. */
+export function backendLifetime(response: ArrivedResponse, control: CacheControl): number {
+  return isBare(control.directives, 'no-cache') ? 0 : (givenLifetime(response, control) ?? 0);
+}
+
 export function lifetimeUnder(
   rules: StoringRules,
   response: ArrivedResponse,
   control: CacheControl,
 ): number | undefined {
-  return statusTtlOf(rules, response.status) ?? lifetimeOf(response, control, rules);
+  const statusTtlMs = statusTtlOf(rules, response.status);
+  if (!isBare(control.directives, 'no-cache')) return statusTtlMs ?? lifetimeOf(response, control, rules);
+  if (rules.ignoresNoCache !== true) return 0;
+  if (statusTtlMs !== undefined || !takesDefaultLifetime(response.status)) return statusTtlMs ?? 0;
+  // Only the policy's lifetimes count, so `no-cache, max-age=31536000` is not fresh for a year.
+  const defaultMs = givenLifetime(response, control) === undefined ? rules.defaultTtlMs : undefined;
+  return rules.overrideTtlMs ?? Math.max(defaultMs ?? 0, rules.minTtlMs ?? 0);
 }
 
 function isNegative(rules: StoringRules, status: number): boolean {

@@ -48,6 +48,13 @@ export const FRESHNESS_FIELDS: FieldRows = {
     sees: true,
     otherwise: false,
   },
+  'freshness.noCache': {
+    policy: 'freshness: {defaultTTL: 1m, noCache: Ignore}',
+    backend: respondWith({ 'cache-control': 'no-cache' }),
+    look: sendTwice,
+    sees: 'kmiss hit',
+    otherwise: 'kmiss kmiss',
+  },
   'freshness.defaultTTL': [
     {
       policy: 'freshness: {defaultTTL: 1m}',
