@@ -68,6 +68,56 @@ describe('sessions on a rule with weights', () => {
     for (const server of servers) server.stop();
   });
 
+  for (const sameSite of ['Strict', 'Lax'])
+    for (const kind of ['HTTPRoute', 'Ingress'] as const)
+      it(`start with a cache hit for a link from another site only without Strict: ${kind}, ${sameSite}`, async () => {
+        const backendRefs = ['a', 'b'].map((name, index) => ({ name, port: 80, weight: 1 - index }));
+        const ingressTo = (service: string, annotations: Record<string, string>): object =>
+          k8s.ingress(
+            `shop/${service === 'a' ? site : 'canary'}`,
+            { rules: [k8s.ingressRule(`${site}.test`, service)] },
+            { annotations: k8s.nginxAnnotations(annotations) },
+          );
+        const objects =
+          kind === 'Ingress'
+            ? [
+                ingressTo('a', { affinity: 'cookie', 'session-cookie-samesite': sameSite }),
+                ingressTo('b', { canary: 'true', 'canary-weight': '1' }),
+              ]
+            : [
+                routeOf(site, 'a', { sessionPersistence: { type: 'Cookie' }, backendRefs }),
+                policyOf('HTTPRoute', site, { backends: { sessionCookie: { sameSite } } }),
+              ];
+        await deploy(
+          PODS,
+          ...objects,
+          k8s.cachePolicy(`shop/${site}`, { kind, name: site }, { handler: 'proxycache' }),
+        );
+        const setsCookieOnHit = async (headers: Record<string, string>): Promise<boolean> => {
+          const request = { host: `${site}.test`, path: '/cached', headers };
+          const send = () => sendRequest(kind === 'Ingress' ? gateway.ports.http : port, request);
+          let response = await send();
+          // Each backend has its own cache entry.
+          for (
+            let misses = 0;
+            misses < 2 && !String(response.headers['cache-status']).includes('; hit');
+            misses++
+          )
+            response = await send();
+          expect(response.headers['cache-status']).to.contain('; hit');
+          return response.headers['set-cookie'] !== undefined;
+        };
+        const referer = 'https://search.test/';
+        for (const headers of [{ 'sec-fetch-site': 'cross-site' }, { referer }])
+          expect(await setsCookieOnHit(headers)).to.equal(sameSite === 'Lax');
+        for (const headers of [
+          {},
+          { 'sec-fetch-site': 'same-site', referer },
+          { referer: `http://${site}.test:81/` },
+        ])
+          expect(await setsCookieOnHit(headers)).to.equal(true);
+      });
+
   for (const kind of ['sessionPersistence in a cookie', 'sticky: table'])
     describe(kind, () => {
       const { rule, policy } = SESSIONS[kind]!;

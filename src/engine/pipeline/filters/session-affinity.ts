@@ -43,7 +43,7 @@ export class SessionAffinity implements Affinity {
     if (!backend?.upstream) return;
     const nowMs = this.#options.now();
     const known = this.#sessionOf(exchange);
-    if (!endpoint && this.#mayBelongToOtherRule(exchange, known)) return;
+    if (!endpoint && this.#mayEndOtherSession(exchange, known)) return;
     const where = placeOf(backendNameOf(backend.upstream.key), endpoint, known);
     const isKept = known?.upstream === where.upstream && known.endpoint === where.endpoint;
     if (isKept && !needsRenewal(this.#options.persistence, known, nowMs)) return;
@@ -69,11 +69,11 @@ export class SessionAffinity implements Affinity {
    * Rules can have the same cookie or header name. A cache hit sets a token only if the request has none, or one of this
    * rule, so that it never ends the session of another rule.
    */
-  #mayBelongToOtherRule(exchange: StepExchange, known: Session | undefined): boolean {
+  #mayEndOtherSession(exchange: StepExchange, known: Session | undefined): boolean {
     if (known)
       return !this.#backendOf(known) && hasBackend(this.#sharingRules, backendPortOf(known.upstream));
     const token = this.#tokenOf(exchange) ?? '';
-    return token !== '' && !this.#open(token);
+    return token === '' ? mayWithholdCookie(this.#options.persistence, exchange) : !this.#open(token);
   }
 
   #backendOf(session: Session): BackendEntry | undefined {
@@ -104,6 +104,19 @@ export class SessionAffinity implements Affinity {
     };
     return read(persistence.name) ?? read(identity?.formerName);
   }
+}
+
+/**
+ * Whether the client may have a session that it did not send. Browsers withhold a `SameSite=Strict` cookie from cross-site
+ * requests. They send `Sec-Fetch-Site` only over HTTPS, so otherwise a `Referer` of another host counts as cross-site.
+ */
+export function mayWithholdCookie({ type, cookie }: TokenPersistence, exchange: StepExchange): boolean {
+  if (type !== 'cookie' || (cookie?.sameSite ?? 'Strict') !== 'Strict') return false;
+  const { fields } = exchange.request;
+  const site = fields.get('sec-fetch-site');
+  if (site !== undefined) return site === 'cross-site';
+  const source = URL.parse(fields.get('referer') ?? '')?.hostname;
+  return source !== undefined && source !== URL.parse(`http://${exchange.originalAuthority}`)?.hostname;
 }
 
 export function hasBackend(rules: readonly HttpRule[], port: string): boolean {

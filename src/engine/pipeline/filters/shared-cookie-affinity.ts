@@ -7,7 +7,14 @@ import { addressOf } from '../exchange/attempts/endpoint-names.js';
 import type { Affinity, BackendEntry, StepExchange } from '../exchange/exchange.js';
 import { cookiesForAffinity, cookieValuesOf } from '../exchange/message/cookies.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
-import { cookiePathOf, hasBackend, isOver, needsRenewal, sessionCookie } from './session-affinity.js';
+import {
+  cookiePathOf,
+  hasBackend,
+  isOver,
+  mayWithholdCookie,
+  needsRenewal,
+  sessionCookie,
+} from './session-affinity.js';
 import type { AffinityOptions } from './session-affinity.js';
 import { type OpenedSession, type Session, type Token, unverifiedToken } from './session-token.js';
 
@@ -74,6 +81,7 @@ export class SharedCookieAffinity implements Affinity {
     if (!backend?.upstream || persistence.isReadOnly === true) return;
     const nowMs = now();
     const cookies = this.#cookiesOf(exchange);
+    if (!endpoint && mayWithholdCookie(persistence, exchange)) return;
     // A new token keeps the key, so that the client stays on its endpoints of the other Services.
     const key = cookies[0]?.key ?? randomInt(2 ** 31);
     const session = this.#sessionToSet(cookies, {
