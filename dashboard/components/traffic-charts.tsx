@@ -2,7 +2,7 @@ import type { VNode } from 'preact';
 
 import { latencyText, percentText } from '../../src/operations/management/api/format.js';
 import { NO_TRAFFIC, type TrafficCounts } from '../../src/operations/management/api/traffic.js';
-import { numberText, orDash, rateText, ratio } from '../data/numbers.js';
+import { hitRatio, numberText, orDash, rateText, ratio } from '../data/numbers.js';
 import type { Theme } from '../data/theme.js';
 import { RECENT_SECONDS, type TrafficById } from '../data/use-traffic.js';
 import { Chart } from './chart.js';
@@ -58,13 +58,14 @@ const HIT_RATIO = {
   color: 'ok',
   format: percentText,
   minTop: 1,
-  read: ((counts) => ratio(counts.cacheHits, counts.cacheRequests)) satisfies Read,
+  read: ((counts) => hitRatio(counts)) satisfies Read,
 } as const;
 
 export function TrafficCharts({ id, traffic, theme }: TrafficProps): VNode {
   const figures = isRoute(id) ? [...FIGURES, HIT_RATIO] : FIGURES;
   const intervals = traffic?.intervals ?? [];
   const { recent = NO_TRAFFIC, total = NO_TRAFFIC } = traffic?.byId.get(id) ?? {};
+  const revalidations = total.cacheRevalidations ?? 0;
   const seconds = intervals.reduce((sum, interval) => sum + interval.seconds, 0);
   const times = intervals.map(({ atMs }) => atMs / 1000);
   return (
@@ -92,7 +93,9 @@ export function TrafficCharts({ id, traffic, theme }: TrafficProps): VNode {
       <p class="muted">
         Since the gateway started: {numberText(total.requests)} requests, {numberText(total.clientErrors)}{' '}
         with 4xx, {numberText(total.serverErrors)} with 5xx
-        {isRoute(id) && `, ${numberText(total.cacheHits)} cache hits`}.
+        {isRoute(id) &&
+          `, ${numberText(total.cacheHits - revalidations)} cache hits, ${numberText(revalidations)} revalidations`}
+        .
       </p>
     </>
   );

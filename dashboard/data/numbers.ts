@@ -1,3 +1,4 @@
+import type { TrafficCounts } from '../../src/operations/management/api/traffic.js';
 import { DURATION_BUCKETS } from '../../src/shared/telemetry/duration-buckets.js';
 
 const COMPACT = new Intl.NumberFormat('en', { notation: 'compact', maximumSignificantDigits: 3 });
@@ -29,4 +30,20 @@ export function quantileMs(q: number, buckets: readonly number[]): number | unde
     rank -= count;
   }
   return undefined;
+}
+
+/** A revalidation reaches the backend, so it does not count as a hit. */
+export function hitRatio({
+  cacheHits,
+  cacheRevalidations = 0,
+  cacheRequests,
+}: TrafficCounts): number | undefined {
+  return ratio(cacheHits - cacheRevalidations, cacheRequests);
+}
+
+export function revalidationRatio({
+  cacheRevalidations = 0,
+  cacheRequests,
+}: TrafficCounts): number | undefined {
+  return ratio(cacheRevalidations, cacheRequests);
 }

@@ -57,7 +57,16 @@ const SECOND_TIERS: readonly Column<TierReport>[] = [
 const ROUTES: readonly Column<RouteHits>[] = [
   { title: 'Route', style: 'wide', cell: ({ route }) => <ObjectName id={route} /> },
   { title: 'Requests', style: 'number', cell: ({ requests }) => numberText(requests) },
-  { title: 'Hit ratio', style: 'number', cell: ({ hits, requests }) => <Meter value={hits / requests} /> },
+  {
+    title: 'Hit ratio',
+    style: 'number',
+    cell: ({ hits, revalidations = 0, requests }) => <Meter value={(hits - revalidations) / requests} />,
+  },
+  {
+    title: 'Revalidated',
+    style: 'number',
+    cell: ({ revalidations = 0, requests }) => <Meter value={revalidations / requests} />,
+  },
 ];
 
 const MISSES: readonly Column<MissReason>[] = [
@@ -121,7 +130,7 @@ const OBJECTS: readonly Column<StoredAddress>[] = [
     ),
   },
   { title: 'Size', style: 'number', cell: ({ bytes }) => sizeText(bytes) },
-  { title: 'Hits', style: 'number', cell: ({ hits }) => numberText(hits) },
+  { title: 'Uses', style: 'number', cell: ({ hits }) => numberText(hits) },
   { title: 'Age', style: 'number', cell: ({ storedAtMs }) => ageText((Date.now() - storedAtMs) / 1000) },
 ];
 

@@ -8,7 +8,15 @@ import type { TrafficSample, TrafficTotals } from '../../src/operations/manageme
 import { Chart, type Series } from '../components/chart.js';
 import { ProblemList } from '../components/problem-list.js';
 import { setQuery } from '../data/location.js';
-import { numberText, orDash, quantileMs, rateText, ratio } from '../data/numbers.js';
+import {
+  hitRatio,
+  numberText,
+  orDash,
+  quantileMs,
+  rateText,
+  ratio,
+  revalidationRatio,
+} from '../data/numbers.js';
 import type { Theme } from '../data/theme.js';
 
 const WINDOWS = [1, 5, 15];
@@ -68,11 +76,14 @@ const FIGURES: readonly Figure[] = [
   },
   {
     title: 'Cache hit ratio',
-    headline: ({ cacheHits, cacheRequests }) => orDash(ratio(cacheHits, cacheRequests), percentText),
+    headline: (totals) => orDash(hitRatio(totals), percentText),
     hint: 'on rules with caching',
     format: percentText,
     minTop: 1,
-    series: [['hits', 'ok', ({ cacheHits, cacheRequests }) => ratio(cacheHits, cacheRequests)]],
+    series: [
+      ['hits', 'ok', hitRatio],
+      ['revalidated', 'muted', revalidationRatio],
+    ],
   },
   {
     title: 'Backend requests saved',

@@ -6,7 +6,7 @@ import type { Overview, Problem } from '../../src/operations/management/api/over
 import type { RouteSummary } from '../../src/operations/management/api/routes.js';
 import { type Listed, ObjectList, type Row, TRAFFIC_COLUMNS } from '../components/object-list.js';
 import { type Column, Failure, isRoute, Wrapping } from '../components/parts.js';
-import { numberText, orDash, ratio } from '../data/numbers.js';
+import { hitRatio, numberText, orDash } from '../data/numbers.js';
 import { useJson } from '../data/use-polling.js';
 import type { TrafficById } from '../data/use-traffic.js';
 
@@ -42,11 +42,7 @@ const COLUMNS: readonly Column<Row<Route>>[] = [
     title: 'Hit ratio',
     style: 'number',
     cell: ({ recent, isCached }) =>
-      isCached ? (
-        orDash(ratio(recent.cacheHits, recent.cacheRequests), percentText)
-      ) : (
-        <span class="muted">off</span>
-      ),
+      isCached ? orDash(hitRatio(recent), percentText) : <span class="muted">off</span>,
   },
   {
     title: 'Since start',

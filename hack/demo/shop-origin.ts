@@ -18,7 +18,7 @@ const RESOURCES: readonly (readonly [string, OutgoingHttpHeaders, number, number
 /** The backend of the demo shop. Its responses differ in size, latency and cacheability. */
 export function shopOrigin(): Server {
   return createServer({ keepAliveTimeout: 120_000 }, (request, response) => {
-    const path = request.url ?? '/';
+    const [path = '/'] = (request.url ?? '/').split('?');
     const [, headers = {}, bytes = 0, delayMs = 0] =
       RESOURCES.find(([prefix]) => path.startsWith(prefix)) ?? [];
     // The same path always has the same size.

@@ -47,8 +47,12 @@ const FORWARD_REASONS: ReadonlyMap<string, string> = new Map([
 
 const ERROR_RESPONSE = `the backend sent an error without a lifetime; send max-age with it${policyFix('freshness.statusTTLs', { hasDefaultTtl: true })}`;
 
-/** `reason` is a `detail` or `fwd` value of `Cache-Status`, or `error-response`. */
+const STRIPPED_COOKIES =
+  'the backend denied or redirected the request, probably because strip.cookies removed its cookies; if the path needs a login, take it out of the rule for assets or of proxy --assets';
+
+/** `reason` is a `detail` or `fwd` value of `Cache-Status`, `error-response` or `stripped-cookies`. */
 export function missMeaning(reason: string): string | undefined {
+  if (reason === 'stripped-cookies') return STRIPPED_COOKIES;
   return reason === 'error-response'
     ? ERROR_RESPONSE
     : (refusalMeaning(reason) ?? FORWARD_REASONS.get(reason));

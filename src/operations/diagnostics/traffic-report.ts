@@ -35,6 +35,7 @@ export function trafficTotals(source: TrafficSource): TrafficTotals {
     ...requestCounts(rows),
     cacheRequests: sum(blocks, (block) => block.read('cacheRequests')),
     cacheHits: results(CACHE_HITS),
+    cacheRevalidations: results(['rhit']),
     savedRequests: results(WITHOUT_REQUEST),
     savedBytes: sumOver(blocks, WITHOUT_BODY, (block, status) => block.readCacheBytes(status)),
     sentBytes: sum(rows, ({ bytesSent }) => bytesSent),
@@ -81,6 +82,7 @@ function trafficOf(
       ...counts,
       cacheRequests: results(CACHE_STATUSES),
       cacheHits: results(CACHE_HITS),
+      cacheRevalidations: results(['rhit']),
     };
   });
   return sumById(entries);

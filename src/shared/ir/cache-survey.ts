@@ -18,12 +18,14 @@ export interface RouteHits {
   readonly route: string;
   readonly requests: number;
   readonly hits: number;
+  /** The hits that reached the backend for a revalidation. Absent in the report of an older replica. */
+  readonly revalidations?: number;
 }
 
 export interface StoredSum {
   readonly objects: number;
   readonly bytes: number;
-  /** The number of responses served from the store. */
+  /** The number of responses served from the store, also after a revalidation. */
   readonly hits: number;
 }
 
@@ -90,6 +92,8 @@ export interface StoredVariant {
   readonly ageSeconds: number;
   /** A negative value is the time since the response became stale. */
   readonly freshSeconds: number;
+  /** The response has no lifetime, so every request for it reaches the backend. */
+  readonly isAlwaysRevalidated?: boolean;
   readonly tags: readonly string[];
   /** The request headers that select this variant. */
   readonly varies: readonly string[];

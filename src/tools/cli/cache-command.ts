@@ -49,12 +49,12 @@ export function describeSurvey(report: CacheReport, nowMs: number): string {
     query === undefined ? address : `${address}  ${query.replaceAll(/\s+/g, ' ')}`,
   ];
   return [
-    `In memory: ${countText(total.objects, 'object')}, ${sizeText(total.bytes)}, ${countText(total.hits, 'hit')}\n`,
+    `In memory: ${countText(total.objects, 'object')}, ${sizeText(total.bytes)}, ${countText(total.hits, 'use')}\n`,
     table(['objects', 'size', 'limit', 'evictions', 'read hits', 'errors', 'tier'], tiers.map(tierRow)),
     table(
-      ['hit ratio', 'requests', 'route'],
-      routes.map(({ route, requests, hits }) => [
-        `${((100 * hits) / requests).toFixed(1)}%`,
+      ['hit ratio', 'revalidated', 'requests', 'route'],
+      routes.map(({ route, requests, hits, revalidations = 0 }) => [
+        ...[hits - revalidations, revalidations].map((count) => `${((100 * count) / requests).toFixed(1)}%`),
         String(requests),
         labelOf(route),
       ]),
@@ -65,11 +65,11 @@ export function describeSurvey(report: CacheReport, nowMs: number): string {
     ),
     ...seriesTables(report.series ?? [], nowMs),
     table(
-      ['size', 'hits', 'objects', 'host'],
+      ['size', 'uses', 'objects', 'host'],
       hosts.map(({ host, objects, bytes, hits }) => [sizeText(bytes), String(hits), String(objects), host]),
     ),
-    table(['size', 'hits', 'age', 'largest'], largest.map(object)),
-    table(['size', 'hits', 'age', 'hottest'], hottest.map(object)),
+    table(['size', 'uses', 'age', 'largest'], largest.map(object)),
+    table(['size', 'uses', 'age', 'hottest'], hottest.map(object)),
     restricted === undefined ? '' : `Hosts and URLs are not shown. ${restricted}\n`,
   ]
     .filter((section) => section !== '')
@@ -169,7 +169,11 @@ function describeLastMiss(
   { said, atMs }: NonNullable<AddressReport['last']>,
   nowMs: number,
 ): readonly string[] {
-  const [, word] = /detail=([\w-]+)/.exec(said) ?? /fwd=(bypass|request|method)/.exec(said) ?? [];
+  const [, word] =
+    /; (stripped-cookies)=/.exec(said) ??
+    /detail=([\w-]+)/.exec(said) ??
+    /fwd=(bypass|request|method)/.exec(said) ??
+    [];
   const [, status] = /fwd-status=(\d+)/.exec(said) ?? [];
   return [
     `Last miss, ${ageText((nowMs - atMs) / 1000)} ago: ${said}`,
@@ -200,6 +204,7 @@ function describeVariant({
   bytes,
   ageSeconds,
   freshSeconds,
+  isAlwaysRevalidated,
   varies,
   tags,
   replica,
@@ -209,7 +214,7 @@ function describeVariant({
       ? `fresh for ${ageText(freshSeconds)}`
       : `stale for ${ageText(-freshSeconds)}, revalidated on the next request`;
   return [
-    `Cached${replica === undefined ? '' : ` on ${replica}`}: ${status}, ${sizeText(bytes)}, ${ageText(ageSeconds)} old, ${freshness}`,
+    `Cached${replica === undefined ? '' : ` on ${replica}`}: ${status}, ${sizeText(bytes)}, ${ageText(ageSeconds)} old, ${isAlwaysRevalidated ? 'revalidated on every request' : freshness}`,
     ...(varies.length > 0 ? [`varies by ${varies.join(', ')}`] : []),
     ...(tags.length > 0 ? [`tags ${tags.join(', ')}`] : []),
   ].join('; ');

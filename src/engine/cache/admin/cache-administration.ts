@@ -11,7 +11,7 @@ import type { PurgeRequest } from '../../../shared/ir/purge-request.js';
 import { purgesOf, storedFormsOf } from './purges-of.js';
 import type { MissReasons } from './miss-reasons.js';
 import type { QueryStatistics } from './query-statistics.js';
-import { currentAge, type StoredResponse } from '../stored-response.js';
+import { currentAge, remainingMs, type StoredResponse } from '../stored-response.js';
 import type { CacheStore } from '../stores/cache-store.js';
 import { SurveyBuilder } from './survey-builder.js';
 import { VARIANT_INDEX_STATUS } from '../keys/variants.js';
@@ -122,11 +122,13 @@ function isOfSeries({ terms, etag, lastModified }: StoredResponse): boolean {
 function variantOf(response: StoredResponse, nowMs: number): StoredVariant {
   const { status, length, terms, tags, selectors } = response;
   const ageMs = currentAge(response, nowMs);
+  const hasNoLifetime = terms.alwaysValidate || terms.isAnonymous;
   return {
     status,
     bytes: length,
     ageSeconds: Math.round(ageMs / 1000),
-    freshSeconds: Math.round((terms.lifetimeMs - ageMs) / 1000),
+    freshSeconds: Math.round(remainingMs(response, hasNoLifetime ? { lifetimeMs: 0 } : {}, nowMs) / 1000),
+    ...(hasNoLifetime && { isAlwaysRevalidated: true }),
     tags: tags.filter((tag) => scopeOfTag(tag) === undefined),
     varies: selectors.map(({ name }) => name),
   };

@@ -81,6 +81,7 @@ function reasonOf(cacheStatus: string): string {
       .split('; ')
       .find((each) => each.startsWith(`${name}=`))
       ?.slice(name.length + 1);
+  if (parameter('stripped-cookies') !== undefined) return 'stripped-cookies';
   const reason = parameter('detail') ?? parameter('fwd') ?? 'other';
   const header = parameter('header');
   if (header !== undefined) return `${reason}-${header.slice(1, -1)}`;

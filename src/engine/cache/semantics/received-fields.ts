@@ -1,9 +1,11 @@
 import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
+import { strippedCookieNamesOf } from '../../pipeline/exchange/message/cookies.js';
 import { FieldBlock, type Fields } from '../../pipeline/exchange/message/fields.js';
 import { explanationOf } from '../admin/explanation.js';
 import type { CachePlan } from '../cache-plan.js';
 import { type CacheResult, resultFields } from '../cache-result.js';
+import { isAnalyticsCookie } from '../sharing/known-cookies.js';
 import type { CacheKey } from '../stores/cache-key.js';
 import { tagsOf } from './response-tags.js';
 
@@ -73,6 +75,21 @@ export function markMiss(
   result: CacheResult,
   missed: MissedRequest,
 ): void {
-  missed.plan.misses.record(missed.uri, result.cacheStatus, missed.nowMs);
-  addResult(exchange, fields, result, missed);
+  const reported = missed.plan.stripper ? withStrippedCookies(result, exchange.request.fields) : result;
+  missed.plan.misses.record(missed.uri, reported.cacheStatus, missed.nowMs);
+  addResult(exchange, fields, reported, missed);
+}
+
+const DENIAL = /fwd-status=(?:40[13]|30[12378])/;
+/** Cookie names come from the client, so only a few plain ones are repeated. */
+const PLAIN_NAME = /^[\w.-]{1,64}$/;
+const MAX_COOKIE_NAMES = 4;
+
+/** Names the removed cookies as the likely cause of a denial or redirect. Analytics cookies admit nobody. */
+function withStrippedCookies(result: CacheResult, request: Fields): CacheResult {
+  if (!DENIAL.test(result.cacheStatus)) return result;
+  const names = strippedCookieNamesOf(request).filter((name) => !isAnalyticsCookie(name));
+  if (names.length === 0) return result;
+  const shown = names.filter((name) => PLAIN_NAME.test(name)).slice(0, MAX_COOKIE_NAMES);
+  return { ...result, cacheStatus: `${result.cacheStatus}; stripped-cookies="${shown.join(' ')}"` };
 }

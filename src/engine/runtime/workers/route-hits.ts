@@ -7,15 +7,16 @@ import type { TrafficSource } from '../../../shared/telemetry/traffic-metrics.js
  * Returns the cache results of each caching route since the process started, summed over its Gateways, busiest first.
  */
 export function routeHitsOf(source: TrafficSource): readonly RouteHits[] {
-  const routes = new Map<string, { requests: number; hits: number }>();
+  const routes = new Map<string, { requests: number; hits: number; revalidations: number }>();
   for (const [name, row] of source.rows('routes')) {
     const { route } = splitRouteKey(name);
-    const sum = routes.get(route) ?? { requests: 0, hits: 0 };
+    const sum = routes.get(route) ?? { requests: 0, hits: 0, revalidations: 0 };
     routes.set(route, sum);
     for (const status of CACHE_STATUSES) {
       const count = source.blocks().reduce((all, block) => all + block.readRouteCacheResult(row, status), 0);
       sum.requests += count;
       if (CACHE_HITS.includes(status)) sum.hits += count;
+      if (status === 'rhit') sum.revalidations += count;
     }
   }
   return [...routes]

@@ -40,7 +40,12 @@ export function sumRouteHits(entries: readonly RouteHits[]): readonly RouteHits[
   return sumBy(
     entries,
     ({ route }) => route,
-    (a, b) => ({ ...a, requests: a.requests + b.requests, hits: a.hits + b.hits }),
+    (a, b) => ({
+      ...a,
+      requests: a.requests + b.requests,
+      hits: a.hits + b.hits,
+      revalidations: (a.revalidations ?? 0) + (b.revalidations ?? 0),
+    }),
   ).sort(byRequests);
 }
 

@@ -8,6 +8,8 @@ export interface TrafficCounts {
   /** Requests to rules with caching enabled, and the hits among them. */
   readonly cacheRequests: number;
   readonly cacheHits: number;
+  /** The hits that reached the backend for a revalidation. Absent in the report of an older replica. */
+  readonly cacheRevalidations?: number;
 }
 
 export const NO_TRAFFIC: TrafficCounts = {
@@ -94,6 +96,7 @@ export function combineCounts(a: TrafficCounts, b: TrafficCounts, operation: Ope
     durationSum: operation(a.durationSum, b.durationSum),
     cacheRequests: operation(a.cacheRequests, b.cacheRequests),
     cacheHits: operation(a.cacheHits, b.cacheHits),
+    cacheRevalidations: operation(a.cacheRevalidations ?? 0, b.cacheRevalidations ?? 0),
   };
 }
 

@@ -49,6 +49,7 @@ describe('the traffic history', () => {
       serverErrors: 1,
       cacheRequests: 3,
       cacheHits: 2,
+      cacheRevalidations: 1,
       savedRequests: 1,
       savedBytes: 120,
     });

@@ -40,7 +40,7 @@ describe('trickster-gateway cache', () => {
     const address = { address: 'https://a.test/logo.png', namespace: 'shop', storedAtMs: NOW - 3_720_000 };
     const survey = {
       total: { objects: 12, bytes: 1_234_567, hits: 1000 },
-      routes: [{ route: 'HTTPRoute/shop/web', requests: 1_600, hits: 1_000 }],
+      routes: [{ route: 'HTTPRoute/shop/web', requests: 1_600, hits: 1_000, revalidations: 200 }],
       hosts: [
         { host: 'a.test', objects: 11, bytes: 1_234_000, hits: 999 },
         { host: 'b.test', objects: 1, bytes: 567, hits: 1 },
@@ -60,25 +60,25 @@ describe('trickster-gateway cache', () => {
       ],
       misses: [{ reason: 'private', requests: 600, remedy: 'Remove it.' }],
     };
-    expect(describeSurvey(survey, NOW)).to.equal(`In memory: 12 objects, 1.2 MiB, 1,000 hits
+    expect(describeSurvey(survey, NOW)).to.equal(`In memory: 12 objects, 1.2 MiB, 1,000 uses
 
 objects  size  limit  evictions  read hits  errors  tier
       -     -      -          0          3       2  default/redis  DOWN: ECONNREFUSED
 
-hit ratio  requests  route
-    62.5%      1600  HTTPRoute shop/web
+hit ratio  revalidated  requests  route
+    50.0%        12.5%      1600  HTTPRoute shop/web
 
 requests  recent misses
      600  private: Remove it.
 
-   size  hits  objects  host
+   size  uses  objects  host
 1.2 MiB   999       11  a.test
   567 B     1        1  b.test
 
-   size  hits   age  largest
+   size  uses   age  largest
 195 KiB     7  1h2m  https://a.test/logo.png
 
-size  hits   age  hottest
+size  uses   age  hottest
  9 B     8  1h2m  https://a.test/api/v1/query_range  sum( up\\x1b)
 `);
     const nothing = {
@@ -90,7 +90,7 @@ size  hits   age  hottest
       tiers: [],
       misses: [],
     };
-    expect(describeSurvey(nothing, NOW)).to.equal('In memory: 0 objects, 0 B, 0 hits\n');
+    expect(describeSurvey(nothing, NOW)).to.equal('In memory: 0 objects, 0 B, 0 uses\n');
   });
 
   const variant = { status: 200, bytes: 5, ageSeconds: 61, tags: ['a', 'b'], varies: ['accept'] };

@@ -24,6 +24,10 @@ export function recordStrippedCookies(fields: Fields, pairs: readonly string[]):
   fields.setRemovedValues(STRIPPED, [...fields.removedValues(STRIPPED), ...pairs]);
 }
 
+export function strippedCookieNamesOf(fields: Fields): readonly string[] {
+  return fields.removedValues(STRIPPED).map(cookieNameOf);
+}
+
 /** The `Cookie` lines by which the gateway keeps a client on its backend. Stripping hides cookies only from backends. */
 export function cookiesForAffinity(fields: Fields): readonly string[] {
   const stripped = fields.removedValues(STRIPPED);
