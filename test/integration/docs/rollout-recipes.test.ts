@@ -2,7 +2,7 @@
 import type { ServerResponse } from 'node:http';
 
 import { expect } from 'chai';
-import { parse } from 'yaml';
+import { parse, parseAllDocuments } from 'yaml';
 
 import { versionSliceOf } from '../../support/app/endpoint-sites.js';
 import { BASIC_OBJECTS, gatewayOn } from '../../support/basic-objects.js';
@@ -19,15 +19,18 @@ const GUIDE = 'docs/guides/rollouts.md';
 const SECTION = 'Protect a small backend';
 const PAGES = Array.from({ length: 30 }, (_, page) => `/page/${page}`);
 
-function objectOf(page: string, heading: string): object {
+function objectOf(page: string, heading: string, name?: string): object {
   const block = codeBlocks(page).find((one) => one.language === 'yaml' && one.heading === heading);
-  return parse(block?.text ?? '') as object;
+  const documents = parseAllDocuments(block?.text ?? '');
+  return documents
+    .find((one) => name === undefined || one.getIn(['metadata', 'name']) === name)
+    ?.toJS() as object;
 }
 
 /** The cache policy of the guide, with a setting that the section gives in prose. */
 function cachePolicyWith(setting: string, onRollout: boolean): object {
   const [text = ''] = new RegExp(`stale: \\{ ${setting}: \\w+ \\}`).exec(sectionOf(GUIDE, SECTION)) ?? [];
-  return merged(objectOf(GUIDE, 'Turn it on'), {
+  return merged(objectOf(GUIDE, 'Turn it on', 'shop-cache'), {
     spec: { ...(parse(text) as object), invalidation: { onRollout } },
   }) as object;
 }

@@ -151,18 +151,18 @@ describe('the guide to everyday routing', function () {
   });
 
   it('gives the canary a tenth of the requests and all with the header', async () => {
-    await follow('Release a canary');
+    await follow('Split traffic');
     expect(await countServices(100)).to.deep.equal({ shop: 90, 'shop-next': 10 });
     expect(await countServices(3, { 'x-canary': 'always' })).to.deep.equal({ 'shop-next': 3 });
   });
 
   it('rolls the canary back with weight 0', async () => {
-    await follow('Release a canary', (yaml) => yaml.replace('weight: 10', 'weight: 0'));
+    await follow('Split traffic', (yaml) => yaml.replace('weight: 10', 'weight: 0'));
     expect(await countServices(20)).to.deep.equal({ shop: 20 });
   });
 
   it('fails the share of a canary without endpoints', async () => {
-    await follow('Release a canary', (yaml) => yaml.replaceAll('shop-next', 'not-started'));
+    await follow('Split traffic', (yaml) => yaml.replaceAll('shop-next', 'not-started'));
     const statuses = [];
     for (let sent = 0; sent < 100; sent += 1) statuses.push((await send('/')).resume().statusCode);
     expect(statuses.filter((status) => status !== 200)).to.deep.equal(Array(10).fill(503));

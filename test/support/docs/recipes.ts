@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 
 import { expect } from 'chai';
+import { parse } from 'yaml';
 import { stringify } from 'yaml';
 
 import * as k8s from '../manifests.js';
@@ -102,6 +103,13 @@ async function storesNoMembersPage(site: RecipeSite, host = 'shop.example.com'):
   }
 }
 
+/** A stranger comes first, and the backend marks its page `public` without `Vary`. */
+async function givesMembersTheirPage(site: RecipeSite): Promise<void> {
+  const path = site.newPage('public,max-age=60');
+  expect([await fetchesOf(site, path), await fetchesOf(site, path)]).to.deep.equal([1, 0]);
+  for (const user of MEMBERS) expect(await site.get(path, user)).to.equal(user.gets);
+}
+
 async function keepsOtherPathsClosed(site: RecipeSite): Promise<void> {
   for (const headers of [[], ['cookie: _oauth2_proxy=invalid']]) {
     const atOnce = await Promise.all(['/healthz', '/cart'].map((path) => site.get(path, { headers })));
@@ -141,6 +149,13 @@ const CACHES: readonly Recipe[] = [
     visitors: MEMBERS,
     check: (site) => trustsNoHeader(site, 'store.example.com'),
   },
+  ...['../README.md', 'guides/caching.md'].map((page) => ({
+    sections: [BASIC_CACHE],
+    variant: `with the line of ${page} for signed-in users`,
+    caching: parse(quoted(page, /(?<=omits `Vary: Cookie`.*`)bypass: [^`]+/)) as object,
+    visitors: MEMBERS,
+    check: givesMembersTheirPage,
+  })),
   {
     sections: ['guides/caching.md#Raise the hit ratio'],
     visitors: [...MEMBERS, ...KEY_HOLDERS],

@@ -1,5 +1,8 @@
 /** The manifests of one site in one state of its release. */
+import { parseAllDocuments } from 'yaml';
+
 import { versionSliceOf } from '../app/endpoint-sites.js';
+import { codeBlocks } from '../docs/pages.js';
 import * as k8s from '../manifests.js';
 import { POD_NAMES, type PodName, type ReleaseState, versionOf } from './release-plan.js';
 
@@ -34,10 +37,36 @@ export const CACHES = {
   },
 } as const;
 
+export const GUIDE_VARIANTS = [
+  'an application cookie',
+  'no idle canary',
+  'index.html for missing files',
+] as const;
+export type GuideVariant = (typeof GUIDE_VARIANTS)[number];
+
+const GUIDE = codeBlocks('docs/guides/rollouts.md').find(({ heading }) => heading === 'Turn it on')!.text;
+
+/** The guide's text with the site's names and weights. The sites have their own Services. */
+function guideObjectsOf({ name, guide }: Site, { canaryWeight = 0 }: ReleaseState): readonly object[] {
+  const text = (guide === 'no idle canary' ? GUIDE.replace(/.*name: shop-next, port.*\n/, '') : GUIDE)
+    .replace('[{ name: shop }]', '[{ name: gw }]')
+    .replace('shop.example.com', `${name}.test`)
+    .replaceAll('name: shop-next', `name: ${name}-canary`)
+    .replaceAll('name: shop', `name: ${name}`)
+    .replaceAll(
+      /weight: (100|0)\b/g,
+      (_, weight) => `weight: ${weight === '0' ? canaryWeight : 100 - canaryWeight}`,
+    );
+  const objects = parseAllDocuments(text).map((document) => document.toJS() as { kind: string });
+  return objects.filter(({ kind }) => kind !== 'Service');
+}
+
 export interface Site {
   readonly name: string;
   readonly session: SessionSettings;
   readonly cache: keyof typeof CACHES;
+  /** The site has the objects of the release guide, instead of `session` and `cache`. */
+  readonly guide?: GuideVariant;
 }
 
 const CONDITIONS = {
@@ -59,9 +88,10 @@ export function objectsOf(
     return phase ? [versionSliceOf(service, version, portOf(pod), CONDITIONS[phase])] : [];
   });
   const target = { kind: session.annotations ? 'Ingress' : 'HTTPRoute', name };
+  const services = [...[name, canary].map((service) => k8s.service(`shop/${service}`)), ...slices];
+  if (site.guide) return [...services, ...guideObjectsOf(site, state)];
   return [
-    ...[name, canary].map((service) => k8s.service(`shop/${service}`)),
-    ...slices,
+    ...services,
     ...(session.annotations ? ingressesOf(site, state) : [routeOf(site, state)]),
     k8s.cachePolicy(`shop/${name}`, target, { ...CACHES[cache], ...session.policy }),
   ];

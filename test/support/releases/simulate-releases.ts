@@ -23,7 +23,7 @@ import {
   RELEASES,
   versionOf,
 } from './release-plan.js';
-import { CACHES, objectsOf, SESSIONS, type Site } from './release-site.js';
+import { CACHES, GUIDE_VARIANTS, objectsOf, SESSIONS, type Site } from './release-site.js';
 import { SiteVisitor } from './site-visitor.js';
 
 export interface Outcome {
@@ -55,6 +55,8 @@ class SiteRun implements Outcome {
   step = 0;
   readonly #dice: Dice;
   readonly #tabs: Tab[] = [];
+  /** The scripts that a visitor has got. */
+  readonly #loaded = new Set<string>();
 
   constructor(
     readonly title: string,
@@ -78,8 +80,14 @@ class SiteRun implements Outcome {
       this.#tabs.splice(this.#dice.roll(this.#tabs.length), 1);
     for (let count = 0; count < NEW_VISITORS_PER_STEP; count++) {
       const seed = this.#dice.roll(2 ** 31);
-      const visitor = new SiteVisitor(String(seed), { port, host: `${this.site.name}.test`, agent });
+      const visitor = new SiteVisitor(this.site.guide ? undefined : String(seed), {
+        port,
+        host: `${this.site.name}.test`,
+        agent,
+      });
       this.#tabs.push({ visitor, dice: new Dice(seed) });
+      // The first visitor of a step stays anonymous, and can fill the cache with pages.
+      if (this.site.guide && count > 0) await visitor.send('/account');
     }
     await Promise.all(this.#tabs.map((tab) => this.#act(tab)));
   }
@@ -97,10 +105,18 @@ class SiteRun implements Outcome {
     const { page } = tab;
     if (!page) return;
     // A script that nobody has requested yet must come from a pod.
-    for (const name of ['main', `chunk-${dice.roll(1_000_000)}`].slice(dice.roll(2))) {
-      const script = await visitor.send(`/${versionOf(page)}/${name}.js`);
-      this.#check(`a script of ${page}`, script, this.#promisesScriptsOf(page));
-    }
+    for (const name of ['main', `chunk-${dice.roll(1_000_000)}`].slice(dice.roll(2)))
+      await this.#loadScript(visitor, page, `/assets/${versionOf(page)}/${name}.js`);
+  }
+
+  async #loadScript(visitor: SiteVisitor, page: PodName, path: string): Promise<void> {
+    // The guide keeps the cached scripts of a rolling update after their last pod.
+    const isKept =
+      this.site.guide !== undefined && this.release === 'a rolling update' && this.#loaded.has(path);
+    const script = await visitor.send(path);
+    const status = script.headers['content-type'] === 'text/html' ? 404 : script.status;
+    this.#check(`a script of ${page}`, { status }, isKept || this.#promisesScriptsOf(page));
+    if (status === 200) this.#loaded.add(path);
   }
 
   /** Without `onRollout`, a session knows its pod and its Service, but not the versions within a Service. */
@@ -118,7 +134,7 @@ class SiteRun implements Outcome {
       this.#report(`the other version for a form of ${page}`);
   }
 
-  #check(what: string, { status }: TestResponse, mustExist: boolean): void {
+  #check(what: string, { status }: Pick<TestResponse, 'status'>, mustExist: boolean): void {
     if (status !== 200 && (mustExist || status !== 404)) this.#report(`${status} for ${what}`);
   }
 
@@ -130,15 +146,23 @@ class SiteRun implements Outcome {
 /** Every site has its own pods. They share the servers, and a pod that does not serve responds with 500. */
 function application(pod: PodName, runs: ReadonlyMap<string, SiteRun>) {
   return ({ url = '', method, headers }: IncomingMessage, response: ServerResponse): void => {
-    const state = runs.get(headers.host ?? '')?.state;
-    const isScript = url.endsWith('.js');
-    const lifetime = isScript ? 'public, max-age=600, immutable' : 'public, max-age=600';
-    const isPersonal = method === 'POST' || url === '/account';
-    if (!state || !isServing(state, pod)) response.writeHead(500);
-    else if (isScript && !url.startsWith(`/${versionOf(pod)}/`)) response.writeHead(404);
-    else response.writeHead(200, { 'cache-control': isPersonal ? 'private' : lifetime });
+    const { state, site } = runs.get(headers.host!)!;
+    const control = method === 'POST' || url === '/account' ? 'private' : 'public, max-age=600';
+    // Like PHP, the application also starts a session for a script that is requested without one.
+    if (site.guide && /^\/(account|assets)/.test(url) && !headers.cookie?.includes('sid='))
+      response.setHeader('set-cookie', 'sid=1');
+    if (!isServing(state, pod)) response.writeHead(500);
+    else if (url.endsWith('.js')) response.writeHead(...scriptHeadOf(url, pod, site));
+    else response.writeHead(200, { 'cache-control': control });
     response.end(pod);
   };
+}
+
+function scriptHeadOf(url: string, pod: PodName, { guide }: Site): [number, Record<string, string>] {
+  if (url.startsWith(`/assets/${versionOf(pod)}/`))
+    return [200, { 'cache-control': 'public, max-age=600, immutable' }];
+  if (guide !== 'index.html for missing files') return [404, {}];
+  return [200, { 'content-type': 'text/html', 'cache-control': 'no-cache', etag: `"${pod}"` }];
 }
 
 /** Every combination, except a cached rolling update without `onRollout`, whose pages outlive their scripts. */
@@ -152,6 +176,17 @@ function runsOf(dice: Dice): ReadonlyMap<string, SiteRun> {
         const run = new SiteRun(`${release} with ${kind} and ${cache}`, site, release, dice.roll(2 ** 31));
         runs.set(`${site.name}.test`, run);
       }
+  for (const release of RELEASES)
+    for (const guide of GUIDE_VARIANTS) {
+      // The guide requires a 404 in a rolling update, and `shop-next` for a canary.
+      if (guide === (release === 'a rolling update' ? 'index.html for missing files' : 'no idle canary'))
+        continue;
+      const site = { name: `site-${runs.size}`, session: {}, cache: 'onRollout', guide } as const;
+      runs.set(
+        `${site.name}.test`,
+        new SiteRun(`${release} by the guide, with ${guide}`, site, release, dice.roll(2 ** 31)),
+      );
+    }
   return runs;
 }
 

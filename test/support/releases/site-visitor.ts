@@ -10,10 +10,11 @@ export class SiteVisitor {
   readonly #cookies = new Map<string, string>();
   readonly #headers: Record<string, string>;
 
-  constructor(id: string, { port, host, agent }: { port: number; host: string; agent: Agent }) {
+  /** Without an `id`, it sends no header that makes its requests personal. */
+  constructor(id: string | undefined, { port, host, agent }: { port: number; host: string; agent: Agent }) {
     this.#port = port;
     this.#request = { host, agent };
-    this.#headers = { [VISITOR_HEADER]: id };
+    this.#headers = id === undefined ? {} : { [VISITOR_HEADER]: id };
   }
 
   /** A request with a body is a POST. */

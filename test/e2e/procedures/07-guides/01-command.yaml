@@ -43,7 +43,7 @@ commands:
   - run: |
       printed docs/guides/rollouts.md 'Turn it on' yaml | kubectl apply -f -
       eval "$(printed docs/guides/rollouts.md 'Other workloads than Deployments')"
-      eval "$(printed docs/guides/rollouts.md 'Turn it on')"
+      eval "$(printed docs/guides/rollouts.md 'Roll out within one Service')"
       eval "$(printed docs/guides/load-balancing.md 'Keep traffic in the zone')"
   - run: |
       cd "$STATE/files"
