@@ -4,6 +4,7 @@ import { useState } from 'preact/hooks';
 import {
   type Advice,
   type AdviceState,
+  assetSections,
   type Obstacle,
   remedyText,
   type RouteAdvice,
@@ -126,8 +127,11 @@ function Result({
 }: {
   advice: Advice;
 }): VNode {
-  const detailed = DETAILED.flatMap((each) => routes.filter(({ verdict }) => verdict === each));
-  const others = routes.filter(({ verdict }) => !DETAILED.includes(verdict));
+  const detailed = [
+    ...DETAILED.flatMap((each) => routes.filter(({ verdict }) => verdict === each)),
+    ...routes.filter(({ verdict, assets }) => assets && !DETAILED.includes(verdict)),
+  ];
+  const others = routes.filter((route) => !detailed.includes(route));
   return (
     <>
       <p class="muted">
@@ -177,6 +181,17 @@ function RouteCard({ advice }: { advice: RouteAdvice }): VNode {
             {bySize.length > 0 && <Table columns={SIZES} rows={bySize} empty="" />}
           </div>
         )}
+        {assetSections(advice).map(([title, lines]) => (
+          <div key={title}>
+            <h3>{title}</h3>
+            <ul>
+              {lines.map((line) => (
+                <li key={line}>{line}</li>
+              ))}
+            </ul>
+          </div>
+        ))}
+        {advice.assets?.manifests !== undefined && <pre class="mono">{advice.assets.manifests}</pre>}
       </div>
     </Card>
   );

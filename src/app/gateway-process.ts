@@ -314,6 +314,8 @@ export class GatewayProcess {
     const statuses = this.#container.get(TOKENS.StatusStore);
     const managementPort = await openManagementPort(this.#container, management, {
       isStandalone: this.#isStandalone,
+      // Only the `proxy` command says which ports may move.
+      isProxy: this.#movablePorts !== undefined,
       isPortMovable: this.#movablePorts?.management === true,
       isLeader: () => this.#isLeading,
       readiness: this.#readiness,

@@ -23,6 +23,7 @@ import type { ManagementOptions } from '../options/sections/management.js';
 import type { MetricsOptions } from '../options/sections/metrics.js';
 import { TOKENS } from '../control-plane/tokens.js';
 import { productVersion } from '../shared/util/version.js';
+import { adviseAssets } from '../operations/advice/advise-assets.js';
 import { Advisor } from '../operations/advice/advisor.js';
 import { routeId, routeKeyPrefixes } from '../operations/diagnostics/object-ids.js';
 import { adviceHandlers } from '../operations/management/advice-handlers.js';
@@ -38,6 +39,7 @@ import { replicaName } from './environment/replica-name.js';
 /** The state of the process that the management port shows. */
 export interface ProcessState extends Pick<ManagementView, 'readiness' | 'statuses'> {
   readonly isStandalone: boolean;
+  readonly isProxy: boolean;
   readonly isPortMovable: boolean;
   readonly isLeader: () => boolean;
   readonly outcome: () => PassOutcome | undefined;
@@ -95,7 +97,7 @@ export async function openManagementPort(
       '/trickster/tail': tailHandler(new TailHub(engine.bus), name, state.isStandalone),
       '/trickster/waf': firewall.handler,
       '/trickster/waf-observations': observations.handler,
-      ...adviceHandlers(createAdvisor(container, name)),
+      ...adviceHandlers(createAdvisor(container, name, state)),
       ...dashboardFiles(),
     },
     actions: { '/trickster/purge': purgeAction(state.purger, container.get(TOKENS.Logger)) },
@@ -176,7 +178,7 @@ function relayActions(
   return { [RELAY_PATH]: (parameters) => relay.receive(parameters) };
 }
 
-function createAdvisor(container: Container, replica: string): Advisor {
+function createAdvisor(container: Container, replica: string, state: ProcessState): Advisor {
   const engine = container.get(TOKENS.Engine);
   const cacheBytes = (): number =>
     engine.caches().find(({ cache, provider }) => cache === 'default' && provider === 'memory')?.usage
@@ -187,6 +189,7 @@ function createAdvisor(container: Container, replica: string): Advisor {
     roundTrip: () => engine.misses(),
     routeOf: routeId,
     routePrefixes: routeKeyPrefixes,
+    adviseAssets: (route, found) => adviseAssets(route, found, state.isProxy ? 'proxy' : state.outcome()),
   });
 }
 

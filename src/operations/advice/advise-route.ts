@@ -72,19 +72,14 @@ const REFUSALS: Readonly<Record<string, string>> = {
   vary: 'Responses have Vary: *',
   stream: 'Responses are event streams',
   authenticated: 'Requests are authenticated',
-  'asset-cookie': 'Requests for static files have cookies',
   cookie: 'Requests have cookies, and may get personal responses',
   'set-cookie': 'Responses set cookies',
   'too-large': 'Responses are larger than 8 MiB',
 };
 
-/** Samples hold no URLs, so the printed policy cannot name the paths. */
-const ASSET_RECIPE =
-  "give the path prefixes that everyone may read a rule with strip.cookies: ['*'], as in the recipe for assets in the caching guide";
-
 const MIB = 1024 * 1024;
 const CACHE_SIZES = [4, 16, 64, 256, 1024, 4096].map((size) => size * MIB);
-const MIN_SAMPLES = 200;
+export const MIN_SAMPLES = 200;
 /** Smaller shares of the requests, and smaller gains, are not reported. */
 const MIN_SHARE = 0.01;
 const CONFIRM_SAMPLED =
@@ -94,10 +89,11 @@ export function* adviseRoute(traffic: RouteTraffic, cacheBytes: number): Steps<R
   const { route, requests, cachedRequests, hits, atRandom } = traffic;
   const base = { route, requests: requests + cachedRequests, bySize: [], obstacles: [], confirm: [] };
   if (cachedRequests > 0) {
+    const hint = base.requests < MIN_SAMPLES ? ` The search for assets needs ${MIN_SAMPLES} requests.` : '';
     return {
       ...base,
       verdict: 'cached',
-      summary: `Already has a cache policy, with a hit ratio of ${percentText(hits / cachedRequests)}. ${SEE_CACHE_COMMAND}`,
+      summary: `Already has a cache policy, with a hit ratio of ${percentText(hits / cachedRequests)}.${hint} ${SEE_CACHE_COMMAND}`,
     };
   }
   if (atRandom.length < MIN_SAMPLES) {
@@ -243,7 +239,6 @@ function shareOf({ atRandom }: RouteTraffic, isMeant: (sample: TrafficSample) =>
 
 function remainingObstacles(traffic: RouteTraffic, scenario: Scenario): readonly Obstacle[] {
   const mayHit = hitForecast(traffic, scenario);
-  const assets = assetUrls(traffic);
   const refusalOf = (sample: TrafficSample): string => {
     const refusal = refusalUnder(scenario, sample);
     // A cookie comes first, because no remedy for the response would let this request store it.
@@ -251,23 +246,13 @@ function remainingObstacles(traffic: RouteTraffic, scenario: Scenario): readonly
       sample.refusal === '' &&
       refusal !== 'authenticated' &&
       (refusal === 'cookie' || (sample.hasPersonalCookie && !(refusal === '' && mayHit(sample))));
-    if (!isKeptOut) return refusal;
-    return assets.has(sample.url) ? 'asset-cookie' : 'cookie';
+    return isKeptOut ? 'cookie' : refusal;
   };
   const counts = Map.groupBy(traffic.atRandom, refusalOf);
   return Object.entries(REFUSALS)
     .map(([refusal, obstacle]) => ({
       obstacle,
       share: (counts.get(refusal)?.length ?? 0) / traffic.atRandom.length,
-      ...(refusal === 'asset-cookie' && { recipe: ASSET_RECIPE }),
     }))
     .filter(({ share }) => share >= MIN_SHARE);
-}
-
-/** The static files that no client was denied. They are found by URL, because a 304 has no content type. */
-function assetUrls({ byUrl, atRandom }: RouteTraffic): ReadonlySet<number> {
-  const samples = [...byUrl, ...atRandom];
-  const urlsOf = (some: readonly TrafficSample[]): Set<number> => new Set(some.map(({ url }) => url));
-  const denied = urlsOf(samples.filter(({ access }) => access !== 'content'));
-  return urlsOf(samples.filter(({ isStatic, url }) => isStatic && !denied.has(url)));
 }

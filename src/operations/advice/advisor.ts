@@ -6,11 +6,14 @@ import type { MessageBus } from '../../engine/base/threads/message-bus.js';
 import type { Sampling } from '../../shared/ir/traffic-sample.js';
 import type { AdviceRequest, AdviceSource } from '../management/advice-handlers.js';
 import type { Advice, AdviceState, RouteAdvice } from '../management/api/advice.js';
-import { adviseRoute } from './advise-route.js';
+import { adviseRoute, MIN_SAMPLES } from './advise-route.js';
+import { type AssetDirectory, AssetStore } from './asset-prefixes.js';
 import { SampleStore } from './sample-store.js';
 
 /** The busiest routes get advice. */
 const MAX_ADVISED_ROUTES = 100;
+
+type AssetsOf = (advice: RouteAdvice) => RouteAdvice['assets'];
 
 export interface AdvisorSettings {
   readonly replica: string;
@@ -21,6 +24,7 @@ export interface AdvisorSettings {
   /** The object that a route's key belongs to. */
   readonly routeOf: (key: string) => string;
   readonly routePrefixes: (route: string) => readonly string[] | undefined;
+  readonly adviseAssets: (route: string, found: readonly AssetDirectory[]) => RouteAdvice['assets'];
 }
 
 /** The main thread's part of `advise`: runs one observation at a time, and keeps the advice of the last one. */
@@ -28,7 +32,7 @@ export class Advisor implements AdviceSource {
   readonly routePrefixes: AdvisorSettings['routePrefixes'];
   readonly #bus: MessageBus;
   readonly #settings: AdvisorSettings;
-  #current: { readonly store: SampleStore; sampling: Sampling; isOver: boolean } | undefined;
+  #current: { store: SampleStore; assets: AssetStore; sampling: Sampling; isOver: boolean } | undefined;
   #state: AdviceState = {};
   #observations = 0;
 
@@ -40,6 +44,7 @@ export class Advisor implements AdviceSource {
       const current = this.#current;
       if (current?.sampling.observation !== batch.observation) return;
       current.store.add(batch);
+      current.assets.add(batch.paths, settings.routeOf);
       const { urlRate, requestRate } = current.store;
       if (
         current.isOver ||
@@ -64,7 +69,8 @@ export class Advisor implements AdviceSource {
       requestRate: 1,
       ...(routePrefixes && { routePrefixes }),
     };
-    const current = { store: new SampleStore(this.#settings.routeOf), sampling, isOver: false };
+    const { replica, cacheBytes, routeOf, adviseAssets } = this.#settings;
+    const current = { store: new SampleStore(routeOf), assets: new AssetStore(), sampling, isOver: false };
     this.#current = current;
     this.#state = { ...this.#state, observingUntilMs: startedAtMs + durationMs };
     this.#bus.publish(SAMPLING, sampling);
@@ -76,14 +82,15 @@ export class Advisor implements AdviceSource {
     // Without the last batch of a stuck worker the advice is still good.
     await this.#settings.roundTrip().catch(() => undefined);
     this.#current = undefined;
-    const { replica, cacheBytes } = this.#settings;
+    const assetsOf: AssetsOf = ({ route, requests }) =>
+      adviseAssets(route, requests < MIN_SAMPLES ? [] : current.assets.directoriesOf(route, observedMs));
     try {
       const advice = {
         replica,
         startedAtMs,
         observedMs,
         cacheBytes: cacheBytes(),
-        routes: await adviseRoutes(current.store, cacheBytes()),
+        routes: await adviseRoutes(current.store, cacheBytes(), assetsOf),
       };
       this.#state = { advice };
       return advice;
@@ -95,16 +102,17 @@ export class Advisor implements AdviceSource {
 }
 
 /** Yields to the event loop between simulations, so that probes and changes are not held up. */
-async function adviseRoutes(store: SampleStore, cacheBytes: number): Promise<readonly RouteAdvice[]> {
+async function adviseRoutes(store: SampleStore, size: number, assetsOf: AssetsOf): Promise<RouteAdvice[]> {
   const busiest = store
     .routes()
     .toSorted((a, b) => b.requests + b.cachedRequests - a.requests - a.cachedRequests);
   const advice: RouteAdvice[] = [];
   for (const traffic of busiest.slice(0, MAX_ADVISED_ROUTES)) {
-    const steps = adviseRoute(traffic, cacheBytes);
+    const steps = adviseRoute(traffic, size);
     let step = steps.next();
     for (; step.done !== true; step = steps.next()) await setImmediate();
-    advice.push(step.value);
+    advice.push({ ...step.value, assets: assetsOf(step.value) });
+    await setImmediate();
   }
   return advice.sort((a, b) => (b.savings?.backendMs ?? -1) - (a.savings?.backendMs ?? -1));
 }

@@ -13,7 +13,7 @@ type Outcome = 'hit' | 'revalidation' | 'miss';
  * A few hot URLs carry most requests, so it would be chance whether the URL sample has them. But their outcome is easy
  * to forecast. So the forecast is summed over the random sample, and only its errors over the URL sample.
  *
- * As in the `cache` command and the dashboard, a successful revalidation is a hit. It saves bytes, but no request.
+ * `hitRatio` includes successful revalidations, which save bytes, but no request.
  */
 export function predict(traffic: RouteTraffic, scenario: Scenario, capacityBytes: number): Savings {
   const isCacheable = (sample: TrafficSample): boolean => refusalUnder(scenario, sample) === '';

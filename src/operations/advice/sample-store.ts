@@ -37,7 +37,7 @@ export class SampleStore {
     this.#limits = limits;
   }
 
-  add({ samples, counts }: Omit<SampleBatch, 'observation'>): void {
+  add({ samples, counts }: Pick<SampleBatch, 'samples' | 'counts'>): void {
     for (const [key, count] of counts) this.#count(this.#routeOf(key), count);
     for (const sample of samples) {
       if (sample.urlLot < this.urlRate) this.#byUrl.push(sample);

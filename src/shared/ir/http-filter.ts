@@ -140,3 +140,8 @@ export function receivesHeader(
 export function modifiedHeaders({ set, add, remove }: HeaderModifier): readonly string[] {
   return [...[...set, ...add].map(({ name }) => name), ...remove].map((name) => name.toLowerCase());
 }
+
+/** The request headers that these filters set to a fixed value. */
+export function constantHeadersOf(filters: readonly HttpFilter[] = []): readonly HeaderValue[] {
+  return filters.flatMap((one) => (one.type === 'request-headers' ? [...one.set, ...one.add] : []));
+}

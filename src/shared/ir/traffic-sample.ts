@@ -1,3 +1,4 @@
+import type { PathSample } from './asset-recipe.js';
 import type { ProviderName } from './cache-policy.js';
 import type { SharedResponse } from './cache-sharing.js';
 
@@ -78,6 +79,7 @@ export interface SampleBatch {
   readonly samples: readonly TrafficSample[];
   /** Of all requests, sampled or not, by the key of the route. */
   readonly counts: ReadonlyMap<string, RouteCount>;
+  readonly paths: ReadonlyMap<string, PathSample>;
 }
 
 /** Added by advertising and mail services. Applications read them in the browser, if at all. */

@@ -1,4 +1,9 @@
-import { type Advice, remedyText, type RouteAdvice } from '../../operations/management/api/advice.js';
+import {
+  type Advice,
+  assetSections,
+  remedyText,
+  type RouteAdvice,
+} from '../../operations/management/api/advice.js';
 import {
   ageText,
   countText,
@@ -35,13 +40,22 @@ export async function adviseCommand(
   })) as Advice;
   if (options.output === 'json') return `${JSON.stringify(advice, undefined, 2)}\n`;
   return options.output === 'yaml'
-    ? advice.routes.flatMap(commentedPolicy).join('---\n')
+    ? advice.routes.flatMap((one) => [...commentedPolicy(one), ...commentedAssets(one)]).join('---\n')
     : adviceText(advice);
 }
 
 function commentedPolicy({ summary, confirm, policy }: RouteAdvice): readonly string[] {
   const comments = [summary, 'Confirm before you apply it:', ...confirm.map((line) => `* ${line}`)];
   return policy === undefined ? [] : [comments.map((line) => `# ${line}\n`).join('') + policy];
+}
+
+function commentedAssets(advice: RouteAdvice): readonly string[] {
+  const lines = [
+    labelOf(advice.route),
+    ...assetSections(advice).flatMap(([title, some]) => section(title, some)),
+  ];
+  const comments = lines.map((line) => `# ${printable(line)}\n`).join('');
+  return advice.assets ? [comments + (advice.assets.manifests ?? '')] : [];
 }
 
 function adviceText({ replica, observedMs, cacheBytes, routes }: Advice): string {
@@ -53,16 +67,8 @@ function adviceText({ replica, observedMs, cacheBytes, routes }: Advice): string
   return [head, ...body].map((line) => `${printable(line)}\n`).join('');
 }
 
-function routeLines({
-  route,
-  requests,
-  summary,
-  savings,
-  bySize,
-  obstacles,
-  confirm,
-  policy,
-}: RouteAdvice): readonly string[] {
+function routeLines(advice: RouteAdvice): readonly string[] {
+  const { route, requests, summary, savings, bySize, obstacles, confirm, policy, assets } = advice;
   const details = [
     summary,
     ...(savings && policy !== undefined
@@ -81,6 +87,8 @@ function routeLines({
     ),
     ...section('Confirm before you apply the policy:', confirm),
     ...section('Policy:', policy?.trimEnd().split('\n') ?? []),
+    ...assetSections(advice).flatMap(([title, lines]) => section(title, lines)),
+    ...section('Rule for assets:', assets?.manifests?.trimEnd().split('\n') ?? []),
   ];
   return ['', `${labelOf(route)}: ${countText(requests, 'request')}`, ...details.map((line) => `  ${line}`)];
 }

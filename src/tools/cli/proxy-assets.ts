@@ -1,17 +1,6 @@
 /** `proxy --assets`: the path prefixes whose files are cached for all visitors. */
+import { MAX_ASSET_PREFIXES } from '../../shared/ir/asset-recipe.js';
 import { OperatorError } from '../../shared/util/errors.js';
-
-/** A route has at most 16 rules, and a rule that rewrites its prefix has only one. */
-const MAX_ASSET_PREFIXES = 15;
-
-/** The recipe for assets in docs/guides/caching.md. */
-export const ASSET_CACHING = {
-  handler: 'proxycache',
-  bypass: { requestCookies: 'NeverStore' },
-  strip: { cookies: ['*'] },
-  responseHeaders: { '-Set-Cookie': '' },
-  freshness: { defaultTTL: '5m', minTTL: '5m', noCache: 'Ignore' },
-};
 
 export function parseAssetPrefixes(texts: readonly string[]): readonly string[] {
   const prefixes = [...new Set(texts.map(parseAssetPrefix))];

@@ -4,10 +4,11 @@ import { isIP } from 'node:net';
 import { GATEWAY_GROUP, TRICKSTER_GROUP } from '../../control-plane/apis/groups.js';
 import { ENDPOINT_ANNOTATION } from '../../control-plane/files/service-endpoints.js';
 import { ACME } from '../../control-plane/graph/references/tls-options.js';
+import { ASSET_CACHING } from '../../shared/ir/asset-recipe.js';
 import { OperatorError } from '../../shared/util/errors.js';
 import { portOf } from './local-proxies.js';
 import { HTTPS_PORT } from './proxy-acme.js';
-import { ASSET_CACHING, assetRuleName } from './proxy-assets.js';
+import { assetRuleName } from './proxy-assets.js';
 
 /** They have the same scheme and path, and with https the same hostname. */
 type Backends = readonly [URL, ...URL[]];

@@ -48,7 +48,8 @@ function* cookieRisks(settings: CacheSettings): Generator<Risk> {
   const message = LIFETIME_RISK;
   for (const [setting, field] of LIFETIMES)
     if ((settings[setting] ?? 0) > 0) yield riskOf(settings, setting, field, message);
-  if (settings.ignoresNoCache === true) yield riskOf(settings, 'ignoresNoCache', 'freshness.noCache', message);
+  if (settings.ignoresNoCache === true)
+    yield riskOf(settings, 'ignoresNoCache', 'freshness.noCache', message);
   if (settings.heuristicPercent !== 0 && settings.heuristicMaxMs !== undefined)
     yield { field: 'freshness.heuristicMax', isSetBy: setsOnlyHeuristicMax, message };
   if (Object.entries(settings.statusTtls ?? {}).some(([status, ms]) => Number(status) < 400 && ms > 0))

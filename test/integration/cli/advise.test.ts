@@ -168,13 +168,14 @@ describeWithLoopbackRange('advise', function () {
       });
     });
 
-  it('lists requests with cookies as an obstacle, and leads to the recipe for assets', () => {
+  it('lists requests with cookies as an obstacle, and finds the prefix of the assets', () => {
     const board = advice.get('board');
     expect(board).to.include({ verdict: 'no-gain' }).and.not.have.property('policy');
     expect(board?.obstacles.map((one) => `${one.obstacle}: ${remedyText(one)}`).join('\n')).to.match(
-      /^Requests for static files have cookies: .*strip\.cookies.*\nRequests have cookies.*: not cached$/,
+      /^Requests have cookies.*: not cached$/,
     );
-    expect(board?.obstacles[0]?.share).to.be.closeTo(0.7, 0.1);
+    expect(board?.assets?.prefixes.map(({ prefix }) => prefix)).to.deep.equal(['/assets']);
+    expect(board!.assets!.prefixes[0]!.savedRequests / board!.requests).to.be.closeTo(0.7, 0.1);
   });
 
   it('predicts no hits if an unknown header gives every request its own key', () => {

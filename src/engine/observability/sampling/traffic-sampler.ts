@@ -9,6 +9,7 @@ import type { ExchangeSampler } from '../../pipeline/exchange/exchange-services.
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import { type MessageBus, Topic } from '../../base/threads/message-bus.js';
 import { combine, hashText } from '../../../shared/util/hash.js';
+import { samplePath, type Samples } from './sample-path.js';
 import { isStandard } from './request-facts.js';
 import { SampleTap } from './sample-tap.js';
 import { CACHE_HITS } from '../../../shared/telemetry/traffic-counters.js';
@@ -32,6 +33,7 @@ export class TrafficSampler implements ExchangeSampler {
   #timer: NodeJS.Timeout | undefined;
   #samples: TrafficSample[] = [];
   #counts = new Map<string, RouteCount>();
+  #paths: Samples = new Map();
   readonly #repeats = new Map<number, number>();
 
   constructor(bus: MessageBus) {
@@ -49,7 +51,12 @@ export class TrafficSampler implements ExchangeSampler {
     const sampling = this.#sampling;
     const route = exchange.rule?.route ?? '';
     if (!sampling || exchange.request.upgrade !== '' || !isObserved(route, sampling)) return;
-    if (exchange.backend?.policy?.handler === 'proxycache') this.#countCached(exchange, route);
+    const { handler, stripCookies = [] } = exchange.backend?.policy ?? {};
+    const { seed } = sampling;
+    const paths = (): Samples | undefined => (this.#sampling?.seed === seed ? this.#paths : undefined);
+    // A rule that strips all cookies already has the recipe for assets.
+    if (handler !== 'proxycache' || !stripCookies.includes('*')) samplePath(exchange, seed, paths);
+    if (handler === 'proxycache') this.#countCached(exchange, route);
     else {
       this.#countOf(route).requests++;
       this.#sample(exchange, route, sampling);
@@ -61,7 +68,7 @@ export class TrafficSampler implements ExchangeSampler {
       if (!this.isActive) return;
       const count = this.#countOf(route);
       count.cachedRequests++;
-      if (CACHE_HITS.some((status) => status === exchange.cacheResult)) count.hits++;
+      if (CACHE_HITS.some((status) => status !== 'rhit' && status === exchange.cacheResult)) count.hits++;
     });
   }
 
@@ -107,14 +114,16 @@ export class TrafficSampler implements ExchangeSampler {
   }
 
   readonly #flush = (): void => {
-    if (!this.#sampling || this.#counts.size + this.#samples.length === 0) return;
+    if (!this.#sampling || this.#counts.size + this.#samples.length + this.#paths.size === 0) return;
     this.#bus.publish(SAMPLE_BATCHES, {
       observation: this.#sampling.observation,
       samples: this.#samples,
       counts: this.#counts,
+      paths: this.#paths,
     });
     this.#samples = [];
     this.#counts = new Map();
+    this.#paths = new Map();
     this.#repeats.clear();
   };
 }

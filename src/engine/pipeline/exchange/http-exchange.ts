@@ -101,6 +101,7 @@ export class HttpExchange implements ExchangeState, InboundExchange {
   closed = false;
   recorded = false;
   tap: ResponseTap | undefined = undefined;
+  observeResponse: Exchange['observeResponse'] = undefined;
   preferred: string | undefined = undefined;
   otherBackend: BackendEntry | undefined = undefined;
   hasProxyPass = false;

@@ -1,6 +1,7 @@
 import { parseObjectKey } from '../../../shared/formats/object-keys.js';
 import { UNMATCHED_PATH } from '../../pipeline/routing/unmatched-path.js';
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
+import { constantHeadersOf } from '../../../shared/ir/http-filter.js';
 import type { HttpRoute, HttpRule, HttpTimeouts, WeightedBackend } from '../../../shared/ir/http.js';
 import type { Affinity, BackendChoice, BackendEntry, RuleEntry } from '../../pipeline/exchange/exchange.js';
 import { RetryBudget } from '../../pipeline/exchange/attempts/retry-budget.js';
@@ -256,11 +257,7 @@ function compileBackend(
         policy,
         bypassMatches: bypassMatchesOf(route, { rule, backend, policy }, services.policy),
       }),
-    constantHeaders:
-      policy &&
-      [...rule.filters, ...backend.filters].flatMap((filter) =>
-        filter.type === 'request-headers' ? [...filter.set, ...filter.add] : [],
-      ),
+    constantHeaders: policy && constantHeadersOf([...rule.filters, ...backend.filters]),
   };
 }
 

@@ -1,3 +1,5 @@
+import { countText, percentText } from './format.js';
+
 /** `GET /trickster/advice`. */
 export interface AdviceState {
   /** Present while traffic is observed. */
@@ -29,6 +31,36 @@ export interface RouteAdvice {
   readonly policy?: string;
   /** What the user must confirm before applying the policy. */
   readonly confirm: readonly string[];
+  readonly assets?: AssetAdvice | undefined;
+}
+
+/** The recipe for assets with the route's own prefixes. It has `manifests`, `flags` or `whyNot`, unless no prefix was found. */
+export interface AssetAdvice {
+  readonly prefixes: readonly { prefix: string; savedRequests: number; files: readonly string[] }[];
+  /** Directories with static files that are not suggested, each with the reason. */
+  readonly withheld: readonly string[];
+  readonly confirm: readonly string[];
+  /** The objects to apply, as YAML. */
+  readonly manifests?: string;
+  /** The flags to add to `proxy`. */
+  readonly flags?: string;
+  readonly whyNot?: string;
+}
+
+/** The advice on assets without its manifests, as titles with their lines. */
+export function assetSections({ assets, requests }: RouteAdvice): [string, readonly string[]][] {
+  const { prefixes = [], withheld = [], confirm = [], flags, whyNot } = assets ?? {};
+  const savings = prefixes.map(
+    ({ prefix, savedRequests, files }) =>
+      `${prefix} saves ${countText(savedRequests, 'request')} (${percentText(savedRequests / requests)}), such as ${files.join(', ')}`,
+  );
+  const sections: [title: string, lines: readonly string[]][] = [
+    ['Not suggested as assets:', withheld],
+    ['Confirm before you apply the rule for assets:', [...confirm, ...savings]],
+    ['Add to the proxy command:', flags === undefined ? [] : [flags]],
+    ['Write the rule by hand, as in the caching guide, because:', whyNot === undefined ? [] : [whyNot]],
+  ];
+  return sections.filter(([, lines]) => lines.length > 0);
 }
 
 export interface Savings {
@@ -48,13 +80,11 @@ export interface Obstacle {
   readonly gain?: number;
   /** Why the usual remedy is not suggested. */
   readonly whyNot?: string;
-  /** A remedy that the printed policy cannot contain. */
-  readonly recipe?: string;
 }
 
-export function remedyText({ remedy, gain = 0, whyNot, recipe }: Obstacle): string {
+export function remedyText({ remedy, gain = 0, whyNot }: Obstacle): string {
   if (remedy !== undefined) return `${remedy} gains ${(100 * gain).toFixed(1)} points`;
-  return whyNot === undefined ? (recipe ?? 'not cached') : `no remedy is suggested: ${whyNot}`;
+  return whyNot === undefined ? 'not cached' : `no remedy is suggested: ${whyNot}`;
 }
 
 /** Ends the summary of a route that is cached already. The dashboard shows a link instead. */

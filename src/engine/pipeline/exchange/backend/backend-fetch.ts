@@ -483,6 +483,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
 
   #relayHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
     const exchange = this.#exchange;
+    exchange.observeResponse?.(chunk, head);
     const isIntercepted = exchange.tap !== undefined && this.#intercepts(head, chunk);
     if (chunk.last) this.#endTap(undefined);
     if (isIntercepted) return exchange.tap?.isBehind === true ? PENDING : WRITTEN;
@@ -505,6 +506,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
   onUpstreamData(chunk: BodyChunk): WriteOutcome {
     const exchange = this.#exchange;
     if (exchange.closed) return FAILED;
+    exchange.observeResponse?.(chunk);
     if (chunk.length > 0) exchange.tap?.onData(chunk);
     if (chunk.last && !exchange.tunnel) {
       this.#endStream();

@@ -1,0 +1,197 @@
+/** Writes the recipe for assets with a route's own prefixes. A function that cannot write its part returns the reason. */
+import { stringify } from 'yaml';
+
+import type { HttpRoute, HttpRouteRule } from '../../control-plane/apis/gateway/http-route.js';
+import type { Ingress } from '../../control-plane/apis/ingress/ingress.js';
+import type { KubernetesObject } from '../../control-plane/apis/meta.js';
+import type { TricksterCachePolicy } from '../../control-plane/apis/policy/trickster-cache-policy.js';
+import type { PassOutcome } from '../../control-plane/aggregation/control-pass.js';
+import { ASSET_CACHING, MAX_ASSET_PREFIXES } from '../../shared/ir/asset-recipe.js';
+import type { HttpRule } from '../../shared/ir/http.js';
+import { routeId } from '../diagnostics/object-ids.js';
+import { PolicyIndex } from '../diagnostics/policy-index.js';
+import type { AssetAdvice } from '../management/api/advice.js';
+import type { AssetDirectory } from './asset-prefixes.js';
+
+type Directories = readonly AssetDirectory[];
+type Manifest = KubernetesObject & { readonly spec: object };
+/** A new rule or Ingress. `source` is the rule or Ingress that it takes requests from. */
+type Target = readonly [source: string, ref: { kind: string; name: string; sectionName?: string }];
+type Routing = readonly [Manifest, readonly Target[]] | string;
+
+const CONFIRM =
+  'Everyone may read all files under these prefixes, no cookie changes them, and they may be five minutes old.';
+const CONFIRM_LOGIN = 'All users who pass the login at the gateway may share these files.';
+const CONFIRM_NAMES = 'The objects replace those of the same name. Add back the annotations of other tools.';
+/** These annotations depend on the path, or may be set only once for a host. */
+const UNREPEATABLE = /\/(?:rewrite-target|server-snippet|server-alias)$/;
+const WITH_HEADER_VALUES = /^request(?:Headers|Rewriter)$|-snippet$|request-headers$/;
+
+/** `served` is `proxy` for that command, whose objects are made from flags. */
+export function adviseAssets(
+  id: string,
+  found: Directories,
+  served?: PassOutcome | 'proxy',
+): AssetAdvice | undefined {
+  if (!served || found.length === 0) return undefined;
+  const sorted = found.toSorted((a, b) => b.savedRequests - a.savedRequests);
+  const directories = sorted.filter(({ whyNot }) => !whyNot).slice(0, MAX_ASSET_PREFIXES);
+  const prefixes = directories.map(({ prefix, savedRequests, files }) => {
+    return { prefix, savedRequests, files: [...new Set(files.map(({ path }) => path))].slice(0, 3) };
+  });
+  const withheld = sorted.flatMap(({ prefix, whyNot }) => (whyNot ? `${prefix}: ${whyNot}` : []));
+  const advice = { prefixes, withheld: withheld.slice(0, MAX_ASSET_PREFIXES) };
+  if (prefixes.length === 0) return { ...advice, confirm: [] };
+  const hasLogin = directories.some(({ files }) => files.some(({ isIdentified }) => isIdentified));
+  const confirm = hasLogin ? [CONFIRM, CONFIRM_LOGIN] : [CONFIRM];
+  if (served === 'proxy')
+    return { ...advice, confirm, flags: prefixes.map(({ prefix }) => `--assets ${prefix}`).join(' ') };
+  const routing = routingOf(id, directories, served);
+  const objects = typeof routing === 'string' ? routing : withPolicies(...routing, served, hasLogin);
+  if (typeof objects === 'string') return { ...advice, confirm, whyNot: objects };
+  return { ...advice, confirm: [...confirm, CONFIRM_NAMES], manifests: objects.map(toYaml).join('---\n') };
+}
+
+function toYaml({ apiVersion, kind, metadata, spec }: Manifest): string {
+  const { name, namespace, labels, annotations } = metadata;
+  const object = { apiVersion, kind, metadata: { name, namespace, labels, annotations }, spec };
+  return stringify(object, { aliasDuplicateObjects: false });
+}
+
+function routingOf(id: string, directories: Directories, { cluster, configuration }: PassOutcome): Routing {
+  const rules = [...configuration.routes].flatMap((route) => (routeId(route.key) === id ? route.rules : []));
+  const isIngress = id.startsWith('Ingress/');
+  const obstacle = directories.map((one) => obstacleOf(one, rules, isIngress)).find(Boolean);
+  if (obstacle) return obstacle;
+  const key = id.slice(id.indexOf('/') + 1);
+  const [route, ingress] = [cluster.HTTPRoute.get(key), cluster.Ingress.get(key)];
+  if (isIngress && ingress) return secondIngress(ingress, directories, assetsName(ingress, cluster.Ingress));
+  return id.startsWith('HTTPRoute/') && route ? withAssetRules(route, directories) : 'the route is gone';
+}
+
+function obstacleOf(
+  { prefix, files }: AssetDirectory,
+  rules: readonly HttpRule[],
+  isIngress: boolean,
+): string {
+  if (files.some(({ matchedPrefix }) => matchedPrefix !== (files[0]?.matchedPrefix ?? '')))
+    return `no single path prefix of the route matches all files of ${prefix}`;
+  for (const { matches, sessionPersistence: session, matchesDecodedPath, backends } of rules) {
+    const covering = matches.filter(({ path }) => `${prefix}/`.startsWith(`${path.value}/`));
+    if (covering.length === 0) continue;
+    if (covering.some(({ method, headers, queryParams }) => method ?? headers[0] ?? queryParams[0]))
+      return `a rule matches ${prefix} by header, query or method, and would lose those requests`;
+    // Two Ingresses share a session only under the affinity of ingress-nginx.
+    if (session && !(isIngress ? matchesDecodedPath : 'scope' in session))
+      return 'its sessions would not cover the assets; share them as in the release guide';
+    if (isIngress && backends.length > 1) return 'a second Ingress would not have the canary';
+  }
+  return '';
+}
+
+/** Adds the rules to the route itself, so that its policies and shared sessions keep applying. */
+function withAssetRules(route: HttpRoute, directories: Directories): Routing {
+  const [{ kind }, { namespace, name }] = [route, route.metadata];
+  const [rules, targets] = [[...route.spec.rules], new Array<Target>()];
+  for (const { prefix, files } of directories) {
+    const matched = files[0]?.matchedPrefix ?? '';
+    const source = route.spec.rules.find(({ matches }) =>
+      matches.some(({ path }) => path.type === 'PathPrefix' && trimmed(path.value) === matched),
+    );
+    if (!source || rules.length > MAX_ASSET_PREFIXES) return 'the route has changed, or has too many rules';
+    // The backend must get the same paths, although `ReplacePrefixMatch` now replaces a longer prefix.
+    const extend = (key: string, value: unknown): unknown =>
+      key === 'replacePrefixMatch' ? trimmed(String(value)) + prefix.slice(matched.length) || '/' : value;
+    const sectionName = unusedName('assets', (text) => rules.some((rule) => rule.name === text));
+    const copy = JSON.parse(JSON.stringify(source, extend)) as HttpRouteRule;
+    const matches = [{ path: { type: 'PathPrefix', value: prefix } }] as const;
+    // Of two equal matches, the first rule wins.
+    rules.splice(rules.indexOf(source), 0, { ...copy, name: sectionName, matches });
+    targets.push([`${kind}/${namespace}/${name}/${source.name ?? ''}`, { kind, name, sectionName }]);
+  }
+  return [{ ...route, spec: { ...route.spec, rules } }, targets];
+}
+
+function secondIngress(ingress: Ingress, directories: Directories, name: string): Routing {
+  const { namespace, annotations: all = {} } = ingress.metadata;
+  const unrepeatable = Object.keys(all).find((key) => UNREPEATABLE.test(key));
+  if (unrepeatable) return `a second Ingress cannot repeat ${unrepeatable} as it is`;
+  const rules = (ingress.spec.rules ?? []).flatMap(({ host, http }) => {
+    const isHost = (one: string): boolean => !host || host === one || host === one.replace(/^[^.]+/, '*');
+    const paths = directories.flatMap(({ prefix, files }) => {
+      const matched = files.find((file) => isHost(file.host))?.matchedPrefix;
+      const source = http?.paths.find(
+        ({ path, pathType }) => pathType !== 'Exact' && trimmed(path) === matched,
+      );
+      return source && matched !== prefix ? { ...source, path: `${prefix}/`, pathType: 'Prefix' } : [];
+    });
+    return paths.length > 0 ? { host, http: { paths } } : [];
+  });
+  const added = new Set(rules.flatMap(({ http }) => http.paths.map(({ path }) => path)));
+  if (added.size < directories.length)
+    return 'a prefix is already a path of the Ingress, or is served by its default backend';
+  // cert-manager would issue the certificate twice. Labels are left out, because a cache policy may select them.
+  const kept = Object.entries(all).filter(([key]) => !key.includes('cert-manager.io/'));
+  const metadata = { name, namespace, ...(kept.length > 0 && { annotations: Object.fromEntries(kept) }) };
+  const spec = { ...ingress.spec, defaultBackend: undefined, rules };
+  const target: Target = [`Ingress/${namespace}/${ingress.metadata.name}`, { kind: 'Ingress', name }];
+  return [{ ...ingress, metadata, spec }, [target]];
+}
+
+/** The traffic policies come first, so that the new paths are never served without them. */
+function withPolicies(
+  routing: Manifest,
+  targets: readonly Target[],
+  { cluster, statuses }: PassOutcome,
+  hasLogin: boolean,
+): readonly Manifest[] | string {
+  const index = new PolicyIndex(cluster, statuses);
+  const attached = targets.flatMap(([source, ref]) =>
+    index.attachedTo(source, '').map((one) => ({ ...one, ref })),
+  );
+  const objects: Manifest[] = [];
+  let base: TricksterCachePolicy['spec'] = {};
+  for (const [id, uses] of Map.groupBy(attached, (one) => one.id)) {
+    const cache = cluster.TricksterCachePolicy.get(id.replace('TricksterCachePolicy/', ''));
+    const traffic = cluster.TricksterTrafficPolicy.get(id.replace('TricksterTrafficPolicy/', ''));
+    const targetRefs = [...(traffic?.spec.targetRefs ?? []), ...uses.map(({ ref }) => ref)];
+    const settings = uses.flatMap((use) => use.settings ?? []);
+    const isHidden = settings.some(({ name, value }) => value === 'hidden' || name === 'more settings');
+    if (cache && uses.length === targets.length) base = cache.spec;
+    else if (traffic && !isHidden && targetRefs.length <= 16)
+      objects.push({ ...traffic, spec: { ...traffic.spec, targetRefs } });
+    else return `${id} must apply to the assets too, but has hidden settings or too many targets`;
+  }
+  const groups = (['bypass', 'strip', 'responseHeaders', 'freshness'] as const).map(
+    (name) => [name, { ...base[name], ...ASSET_CACHING[name] }] as const,
+  );
+  const key = hasLogin ? { ...base.key, authenticated: 'Shared' } : base.key;
+  const refs = { targetRefs: targets.map(([, ref]) => ref), targetSelectors: undefined };
+  const spec = { ...base, ...refs, ...ASSET_CACHING, ...Object.fromEntries(groups), key };
+  const { namespace = '' } = routing.metadata;
+  const metadata = { name: assetsName(routing, cluster.TricksterCachePolicy), namespace };
+  const policy = { apiVersion: 'trickstercache.org/v1alpha1', kind: 'TricksterCachePolicy', metadata, spec };
+  objects.push(routing, policy);
+  const hidden = objects.find((one) => one.unsupportedFields ?? hasCredential(one));
+  return hidden ? `the ${hidden.kind} may have a credential in a header, or has unknown fields` : objects;
+}
+
+function hasCredential(object: object): boolean {
+  return Object.entries(object).some(([key, value]: [string, unknown]) =>
+    WITH_HEADER_VALUES.test(key) || (key === 'name' && 'value' in object)
+      ? /authorization|token|key|secret|passw|cookie/i.test(JSON.stringify(value))
+      : typeof value === 'object' && value !== null && hasCredential(value),
+  );
+}
+
+const trimmed = (path: string): string => path.replace(/\/$/, '');
+
+function assetsName({ metadata }: KubernetesObject, existing: ReadonlyMap<string, unknown>): string {
+  const stem = metadata.name.slice(0, 230).replace(/-assets$|[.-]$/, '');
+  return unusedName(`${stem}-assets`, (text) => existing.has(`${metadata.namespace ?? ''}/${text}`));
+}
+
+function unusedName(name: string, isUsed: (name: string) => boolean, count = 1): string {
+  const candidate = count === 1 ? name : `${name}-${count}`;
+  return isUsed(candidate) ? unusedName(name, isUsed, count + 1) : candidate;
+}

@@ -1,0 +1,93 @@
+/** Finds the directories that hold only static files which every client gets. */
+import { mergeSamples, type PathSample } from '../../shared/ir/asset-recipe.js';
+import { hashText } from '../../shared/util/hash.js';
+
+const MAX_FILES = 20_000;
+const OTHER_SLOTS = 2 ** 22;
+/** The lifetime of the recipe. */
+const TTL_MS = 5 * 60_000;
+/** Paths come from clients. Only plain ones go into a manifest or a command line. */
+const PLAIN_PATH = /^(?:\/(?!\.+(?:\/|$))[\w.~@-]+)+$/;
+const HAS_OTHERS = `it also has other responses than static files, or over ${MAX_FILES} files were requested`;
+const ONLY_IMAGES = 'it has only images, as uploads do; if everyone may read them, add the prefix yourself';
+
+export interface AssetDirectory {
+  readonly prefix: string;
+  /** The most requested first. */
+  readonly files: readonly PathSample[];
+  readonly savedRequests: number;
+  /** Why the directory is not suggested. Its subdirectories may be. */
+  readonly whyNot: string | undefined;
+}
+
+/** The paths of one observation, in fixed memory. */
+export class AssetStore {
+  readonly #files = new Map<string, PathSample>();
+  /** Marks the directories with other responses than static files, by hash. A collision can only withhold a directory. */
+  readonly #others = new Uint8Array(OTHER_SLOTS);
+
+  /** `routeOf` gives the object that a route's key belongs to. */
+  add(samples: ReadonlyMap<string, PathSample>, routeOf: (key: string) => string): void {
+    for (const [key, sample] of samples) {
+      const [known, route] = [this.#files.get(key), routeOf(sample.route)];
+      // A file that does not fit cannot be compared.
+      if (sample.kind !== 'other' && (known || this.#files.size < MAX_FILES))
+        this.#files.set(key, mergeSamples(known, { ...sample, route }));
+      else for (const slot of slotsOf(route, sample.path)) this.#others[slot] = 1;
+    }
+  }
+
+  /** The directories of a route that have static files, from the top down to those that are suggested. */
+  directoriesOf(route: string, observedMs: number): readonly AssetDirectory[] {
+    const fetches = Math.ceil(observedMs / TTL_MS);
+    const search = (prefix: string, files: readonly PathSample[]): AssetDirectory[] => {
+      const childOf = ({ path }: PathSample): string =>
+        path.slice(0, path.indexOf('/', prefix.length + 1) + 1);
+      const children = Map.groupBy(files, childOf);
+      const below = (): AssetDirectory[] =>
+        [...children].flatMap(([child, some]) => (child ? search(child.slice(0, -1), some) : []));
+      // The narrowest prefix covers the fewest paths that were not observed. It never widens the match of a rule.
+      const isWider = files.some(({ matchedPrefix = '' }) => matchedPrefix.length > prefix.length);
+      if (isWider || (children.size === 1 && !children.has('')) || !PLAIN_PATH.test(prefix)) return below();
+      const savedRequests = files.reduce((sum, { requests }) => sum + Math.max(0, requests - fetches), 0);
+      if (files.every(isImage)) return [{ prefix, files, savedRequests, whyNot: ONLY_IMAGES }];
+      const risk = riskOf(files, this.#others[slotsOf(route, prefix).at(-1) ?? 0] === 1);
+      const whyNot = risk ?? (savedRequests === 0 ? whyNoSaving(files) : undefined);
+      return [{ prefix, files, savedRequests, whyNot }, ...(risk === undefined ? [] : below())];
+    };
+    const ofRoute = [...this.#files.values()].filter((file) => file.route === route);
+    const found = [...Map.groupBy(ofRoute, ({ host, path }) => host + path).values()].flatMap((samples) => {
+      // A 404 is a denial if another request got the file. Otherwise it is left out.
+      const { client, problem } = samples
+        .map((one): PathSample => ({ ...one, digest: 0 }))
+        .reduce(mergeSamples);
+      return client === undefined ? [] : samples.map((one) => ({ ...one, client, problem }));
+    });
+    return search('', found.sort(byRequests));
+  }
+}
+
+const isImage = ({ kind }: PathSample): boolean => kind === 'image';
+const byRequests = (a: PathSample, b: PathSample): number => b.requests - a.requests;
+
+/** A slot for each prefix that matches the path, the path itself last. */
+function slotsOf(route: string, path: string): readonly number[] {
+  let hash = hashText(route);
+  const segments = path.split('/').filter(Boolean);
+  return segments.map((segment) => (hash = hashText(segment, hash)) % OTHER_SLOTS);
+}
+
+function whyNoSaving(files: readonly PathSample[]): string {
+  const { header } = files.find((file) => file.header) ?? {};
+  return header ? `the request header ${header} prevents storing` : 'no file reached the backend twice';
+}
+
+function riskOf(files: readonly PathSample[], hasOthers: boolean): string | undefined {
+  // The backend still learns the user of a login at the gateway, so a personal file would be stored for all users.
+  const unsafe = files.find(({ problem, isIdentified, client }) => problem ?? (isIdentified && client !== 0));
+  if (unsafe) return `${unsafe.path} ${unsafe.problem ?? 'went to only one user'}`;
+  for (const [directory, some] of Map.groupBy(files, ({ path }) => path.slice(0, path.lastIndexOf('/'))))
+    if (some.every(isImage) && some.filter(({ client }) => client).length > some.length / 2)
+      return `${directory} may hold uploads, because most of its images went to only one client`;
+  return hasOthers ? HAS_OTHERS : undefined;
+}
