@@ -4,6 +4,7 @@ import { Checklist } from '../testing/checklist.js';
 import { containerRegistry } from './container-registry.js';
 import { dokuwiki } from './dokuwiki.js';
 import { express } from './express.js';
+import { flask } from './flask.js';
 import { git } from './git.js';
 import { jupyterlab } from './jupyterlab.js';
 import { rclone } from './rclone.js';
@@ -35,6 +36,7 @@ const APPLICATIONS: readonly Application[] = [
   roundcube,
   dokuwiki,
   taskBoard,
+  flask,
   express,
   nextjs,
   registry,

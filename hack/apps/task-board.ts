@@ -1,6 +1,7 @@
 /**
  * A small task board of our own with the mistakes of real ones. It labels personal files `public`, as Kanboard does,
  * denies strangers with a redirect, and starts a session for every request that has none, even for a style sheet.
+ * Like Directus, it keeps uploads under /assets. Like phpMyAdmin, it has a script whose language depends on the user.
  */
 import { randomUUID } from 'node:crypto';
 import type { OutgoingHttpHeaders, RequestListener } from 'node:http';
@@ -17,17 +18,25 @@ type Reply = readonly [status: number, headers: OutgoingHttpHeaders, body?: stri
 
 const NO_STORE = { 'cache-control': 'no-store' };
 const ASSET_TYPES = new Map([
-  ['/assets/app.css', 'text/css'],
-  ['/assets/theme.css', 'text/css'],
-  ['/assets/app.js', 'text/javascript'],
-  ['/assets/vendor.js', 'text/javascript'],
-  ['/assets/logo.png', 'image/png'],
+  ['/static/app.css', 'text/css'],
+  ['/static/theme.css', 'text/css'],
+  ['/static/app.js', 'text/javascript'],
+  ['/static/icons.css', 'text/css'],
+  ['/js/vendor/chart.js', 'text/javascript'],
+  ['/js/vendor/editor.js', 'text/javascript'],
+  ['/static/logo.png', 'image/png'],
 ]);
-const HEAD = `<link rel="icon" href="data:,"><link rel="stylesheet" href="/assets/app.css">
-<link rel="stylesheet" href="/assets/theme.css"><script src="/assets/vendor.js"></script>
-<script src="/assets/app.js"></script><img src="/assets/logo.png">`;
+const HEAD = `<link rel="icon" href="data:,"><link rel="stylesheet" href="/static/app.css">
+<link rel="stylesheet" href="/static/theme.css"><link rel="stylesheet" href="/static/icons.css">
+<script src="/js/vendor/chart.js"></script><script src="/js/vendor/editor.js"></script><script src="/js/messages.js"></script>
+<script src="/static/app.js"></script><img src="/static/logo.png">`;
 
 const page = (html: string): Reply => [200, { ...NO_STORE, 'content-type': 'text/html' }, HEAD + html];
+const revalidated = (type: string, text: string): Reply => [
+  200,
+  { 'content-type': type, 'cache-control': 'no-cache' },
+  `/* ${text} */`,
+];
 
 class TaskBoard {
   release = 'winter';
@@ -56,10 +65,15 @@ class TaskBoard {
       const fields = { 'content-type': type, 'cache-control': 'max-age=3600' };
       return [200, fields, type === 'image/png' ? PIXEL : `/* ${url} of ${this.release} */`];
     }
+    if (url === '/js/messages.js') return revalidated('text/javascript', user === 'alice' ? 'de' : 'en');
+    if (url === '/assets/board.css') return revalidated('text/css', 'board');
     if (url.startsWith('/login')) return page('Log in');
     if (user === '') return [302, { ...NO_STORE, location: '/login' }];
-    if (url === '/board') return page(`Tasks of ${user} <img src="/files/${user}.png">`);
-    if (url !== `/files/${user}.png`) return [403, NO_STORE, 'Forbidden'];
+    if (url === '/board')
+      return page(
+        `Tasks of ${user} <link rel="stylesheet" href="/assets/board.css"><img src="/assets/${user}.png">`,
+      );
+    if (url !== `/assets/${user}.png`) return [403, NO_STORE, 'Forbidden'];
     const file = Buffer.concat([PIXEL, Buffer.from(this.files.get(user) ?? '')]);
     return [200, { 'content-type': 'image/png', 'cache-control': 'public, max-age=432000' }, file];
   }
@@ -75,12 +89,13 @@ export const taskBoard: Application = {
     );
     await checkUse(run, {
       backendPort: await serveHttp(run, board.serve),
-      assets: ['/assets'],
+      assets: ['/static', '/js/vendor'],
+      advised: [['/js/vendor', '/static'], 0.75],
       pages: ['/login'],
       privatePage: ['/board', /Tasks of alice/],
       // `RequirePublic` believes the backend. That the check finds this leak shows that it can.
       recipes: { RequirePublic: { ...readme, objects: trusting } },
-      statedLimits: { RequirePublic: [/^\/files\/\w+\.png: .* gets the response for (alice|bob)/m] },
+      statedLimits: { RequirePublic: [/^\/assets\/\w+\.png: .* gets the response for (alice|bob)/m] },
       logIn: async (site, name) => {
         const user = new Visitor(site);
         await user.visit(`/login?user=${name}`, {});
@@ -90,9 +105,9 @@ export const taskBoard: Application = {
         for (const user of [alice, bob, stranger]) await (await browse(user, '/board')).close();
         board.release = 'summer';
         board.files.set('alice', 'raises');
-        find(await alice.visit('/files/alice.png'), /raises/);
+        find(await alice.visit('/assets/alice.png'), /raises/);
         await bob.visit('/logout', {});
-        find(await bob.visit('/files/bob.png'), /Log in/);
+        find(await bob.visit('/assets/bob.png'), /Log in/);
       },
     });
   },

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 
 import type { Browser } from 'playwright-core';
 
-import { remedyText, type RouteAdvice } from '../../../src/operations/management/api/advice.js';
+import type { RouteAdvice } from '../../../src/operations/management/api/advice.js';
 import { launchChromium } from '../support/chromium.js';
 import { Gateway } from '../support/gateway.js';
 import { parseManifests } from '../support/manifests.js';
@@ -22,6 +22,8 @@ export interface UsedApplication extends CachedApplication<void> {
   readonly logIn: NonNullable<CachedApplication<void>['logIn']>;
   /** The path prefixes that everyone may read. */
   readonly assets: readonly string[];
+  /** The prefixes that `advise` must find, and the share of a new visitor's requests that its output must save. */
+  readonly advised: readonly [prefixes: readonly string[], saved: number];
   /** What a new visitor opens. */
   readonly pages: readonly string[];
   /** A page that only Alice may read, and a text on it. Strangers request its files too. */
@@ -37,8 +39,11 @@ export async function checkUse(run: TestRun, application: UsedApplication): Prom
   const recipes = await run.scoped(async () => {
     const browser = await launchChromium(run, 'MAP localhost 127.0.0.1');
     const advice = await adviceFor(run, backendPort, (site) => sendTraffic(browser, site, application));
-    await checkAdvice(run, advice);
-    const advised: Recipe = { objects: parseManifests(advice.policy ?? ''), promisedAge: '1m' };
+    await checkAdvice(run, advice, application);
+    const objects = [advice.policy, advice.assets?.manifests].flatMap((text) =>
+      text ? parseManifests(text) : [],
+    );
+    const advised: Recipe = { objects, promisedAge: '5m' };
     const added = { [RECIPE]: assetRecipe(assets), advise: advised };
     await checkSavings(run, browser, application, { README: readmeRecipe(), ...added });
     await checkSession(run, browser, application);
@@ -85,10 +90,14 @@ async function sendTraffic(
   }
 }
 
-function checkAdvice(run: TestRun, { summary, policy, obstacles }: RouteAdvice): Promise<void> {
-  return run.check('advise prints a policy, and leads to the recipe for assets', () => {
-    assert.ok(policy, summary);
-    assert.match(obstacles.map(remedyText).join('\n'), /strip\.cookies/);
+function checkAdvice(run: TestRun, { assets }: RouteAdvice, { advised }: UsedApplication): Promise<void> {
+  return run.check('advise prints the recipe for assets with the right prefixes', () => {
+    assert.ok(assets && !assets.whyNot, JSON.stringify(assets));
+    assert.deepEqual(
+      assets.prefixes.map(({ prefix }) => prefix).sort(),
+      advised[0],
+      assets.withheld.join('; '),
+    );
   });
 }
 
@@ -96,7 +105,7 @@ function checkAdvice(run: TestRun, { summary, policy, obstacles }: RouteAdvice):
 function checkSavings(
   run: TestRun,
   browser: Browser,
-  { backendPort, pages }: UsedApplication,
+  { backendPort, pages, advised }: UsedApplication,
   recipes: Readonly<Record<string, Recipe>>,
 ): Promise<void> {
   const measure = (name: string, startCache: (backendPort: number) => Promise<number>): Promise<number> =>
@@ -122,6 +131,7 @@ function checkSavings(
       }
       const ofVarnish = await measure('Varnish', async (port) => (await startVarnish(run, port)).port);
       assert.ok((shares.get(RECIPE) ?? 0) > Math.max(0.5, ofVarnish));
+      assert.ok((shares.get('advise') ?? 0) >= advised[1]);
     },
   );
 }

@@ -52,7 +52,9 @@ function shorten(policy: Manifest, { promisedAge = '0s', limitsBackend }: Recipe
   const limitMs = parseDuration(promisedAge) ?? 0;
   const durationsOf = (settings: Settings = {}): (readonly [name: string, ms: number])[] =>
     Object.entries(settings).flatMap(([name, value]) =>
-      typeof value === 'string' ? [[name, parseDuration(value) ?? Infinity] as const] : [],
+      typeof value === 'string' && name !== 'noCache'
+        ? [[name, parseDuration(value) ?? Infinity] as const]
+        : [],
     );
   const to = (seconds: number, settings: Settings | undefined): Settings =>
     Object.fromEntries(
