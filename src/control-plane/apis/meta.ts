@@ -20,12 +20,14 @@ export interface KubernetesObject {
   readonly apiVersion: string;
   readonly kind: string;
   readonly metadata: ObjectMeta;
-  /** Paths of fields that the API server knows and this version does not. Absent when there are none. */
+  /** Paths of fields that the API server accepts and this version cannot read. Absent when there are none. */
   readonly unsupportedFields?: readonly string[];
   /** Of a traffic policy: paths of fields that its author set and an older CRD dropped. */
   readonly prunedFields?: readonly string[];
-  /** Of a traffic policy from a file: its first invalid field. Only its targets have been read, and they fail closed. */
+  /** Of a policy or filter that could be read only in part: its first invalid field. Its targets fail closed. */
   readonly invalidField?: string;
+  /** What is wrong with that field. Absent for a file, which reports it at its line. */
+  readonly invalidReason?: string;
   /** Of such a policy: its mistakes cannot concern TCP, TLS and UDP routes, which therefore stay open. */
   readonly failsOnlyHttp?: boolean;
 }

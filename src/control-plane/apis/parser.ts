@@ -19,6 +19,8 @@ export type ParseResult<T> = { readonly object: T } | { readonly problems: reado
 export interface Parser<T> {
   readonly parse: (raw: unknown) => ParseResult<T>;
   readonly parseStrictly: (raw: unknown) => ParseResult<T>;
+  /** The values that the schema refuses, including its patterns and bounds. */
+  readonly findRefused: (raw: unknown) => readonly FieldProblem[];
 }
 
 /** Reads objects of one kind. The schema is compiled at the first of them. */
@@ -45,6 +47,10 @@ export function createParser<S extends TSchema>(
       if (!tolerant().Check(object))
         return { problems: describeErrors(tolerant().Errors(object), object, shown) };
       return { object: withUnsupported(withSharedSpec(trim(object)), unsupportedFieldsOf()(raw)) };
+    },
+    findRefused: (raw) => {
+      const [object, { checker }] = [project()(raw, ''), strict()];
+      return checker.Check(object) ? [] : describeErrors(checker.Errors(object), object, shown);
     },
     parseStrictly: (raw) => {
       const problems: FieldProblem[] = [];

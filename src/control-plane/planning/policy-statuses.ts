@@ -45,7 +45,9 @@ export function cachePolicyAncestors(
     const verdict = node.refused ?? evaluate(target, missing[index]);
     const effective =
       verdict.status === 'True' ? effectiveOf(target, node, reach) : cachePolicyConditions.notAccepted();
-    return [verdict, effective, node.resolvedRefs].map((one) => withEffect(one, 'ignored'));
+    return [verdict, effective, node.resolvedRefs].map((one) =>
+      withEffect(one, node.disablesCaching ? 'degraded' : 'ignored'),
+    );
   });
 }
 

@@ -134,7 +134,7 @@ statuses:
           name: a
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - 'Accepted False Invalid: spec.maxTTL: "60" is not a duration with a unit'
+          - 'Accepted False Invalid: spec.maxTTL: "60" is not a duration with a unit; caching is off for the targets'
           - "Effective False NotAccepted: The policy is not in effect; see its Accepted condition"
           - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: TricksterCachePolicy ns/invalid-header
@@ -148,7 +148,7 @@ statuses:
           name: a
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - 'Accepted False Invalid: spec.responseHeaders: "x-a" is listed more than once'
+          - 'Accepted False Invalid: spec.responseHeaders: "x-a" is listed more than once; caching is off for the targets'
           - "Effective False NotAccepted: The policy is not in effect; see its Accepted condition"
           - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: TricksterCachePolicy ns/invalid-ingress
@@ -176,7 +176,7 @@ statuses:
           name: a
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - 'Accepted False Invalid: spec.targetRefs[1].kind must be one of Gateway, HTTPRoute, Service, Ingress, not "GRPCRoute"'
+          - 'Accepted False Invalid: spec.targetRefs[1].kind must be one of Gateway, HTTPRoute, Service, Ingress, not "GRPCRoute"; caching is off for the targets'
           - "Effective False NotAccepted: The policy is not in effect; see its Accepted condition"
           - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
       - ancestorRef:
@@ -186,7 +186,7 @@ statuses:
           name: a
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - 'Accepted False Invalid: spec.targetRefs[1].kind must be one of Gateway, HTTPRoute, Service, Ingress, not "GRPCRoute"'
+          - 'Accepted False Invalid: spec.targetRefs[1].kind must be one of Gateway, HTTPRoute, Service, Ingress, not "GRPCRoute"; caching is off for the targets'
           - "Effective False NotAccepted: The policy is not in effect; see its Accepted condition"
           - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: TricksterCachePolicy ns/invalid-section
@@ -201,7 +201,7 @@ statuses:
           sectionName: http
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - "Accepted False Invalid: spec.targetRefs[0].sectionName must not be set for kind Gateway"
+          - "Accepted False Invalid: spec.targetRefs[0].sectionName must not be set for kind Gateway; caching is off for the targets"
           - "Effective False NotAccepted: The policy is not in effect; see its Accepted condition"
           - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: TricksterCachePolicy ns/invalid-twice
@@ -215,7 +215,7 @@ statuses:
           name: a
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - "Accepted False Invalid: spec.targetRefs[1] repeats an earlier target"
+          - "Accepted False Invalid: spec.targetRefs[1] repeats an earlier target; caching is off for the targets"
           - "Effective False NotAccepted: The policy is not in effect; see its Accepted condition"
           - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: TricksterCachePolicy ns/nowhere
@@ -362,12 +362,12 @@ statuses:
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
   - "Warning HTTPRoute ns/shop NoEndpoints: Service ns/a has no ready endpoint for port 80; its share of requests gets 503"
-  - 'Warning TricksterCachePolicy ns/invalid-duration Invalid: spec.maxTTL: "60" is not a duration with a unit'
-  - 'Warning TricksterCachePolicy ns/invalid-header Invalid: spec.responseHeaders: "x-a" is listed more than once'
+  - 'Warning TricksterCachePolicy ns/invalid-duration Invalid: spec.maxTTL: "60" is not a duration with a unit; caching is off for the targets'
+  - 'Warning TricksterCachePolicy ns/invalid-header Invalid: spec.responseHeaders: "x-a" is listed more than once; caching is off for the targets'
   - "Warning TricksterCachePolicy ns/invalid-ingress TargetNotFound: Ingress ns/a in spec.targetRefs does not exist"
-  - 'Warning TricksterCachePolicy ns/invalid-kind Invalid: spec.targetRefs[1].kind must be one of Gateway, HTTPRoute, Service, Ingress, not "GRPCRoute"'
-  - "Warning TricksterCachePolicy ns/invalid-section Invalid: spec.targetRefs[0].sectionName must not be set for kind Gateway"
-  - "Warning TricksterCachePolicy ns/invalid-twice Invalid: spec.targetRefs[1] repeats an earlier target"
+  - 'Warning TricksterCachePolicy ns/invalid-kind Invalid: spec.targetRefs[1].kind must be one of Gateway, HTTPRoute, Service, Ingress, not "GRPCRoute"; caching is off for the targets'
+  - "Warning TricksterCachePolicy ns/invalid-section Invalid: spec.targetRefs[0].sectionName must not be set for kind Gateway; caching is off for the targets"
+  - "Warning TricksterCachePolicy ns/invalid-twice Invalid: spec.targetRefs[1] repeats an earlier target; caching is off for the targets"
   - "Warning TricksterCachePolicy ns/nowhere TargetNotFound: Gateway ns/ghost in spec.targetRefs does not exist"
   - "Warning TricksterCachePolicy ns/nowhere TargetNotFound: HTTPRoute ns/ghost in spec.targetRefs does not exist"
   - 'Warning TricksterCachePolicy ns/nowhere TargetNotFound: HTTPRoute ns/shop in spec.targetRefs has no rule named "ghost"'

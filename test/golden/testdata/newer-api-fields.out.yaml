@@ -137,7 +137,7 @@ configuration:
           sessionIdentity:
             id: erkum7
             formerName: trickster_session_5648fc23
-          policy: proxycache-1eyaka1k4ex1u7o6xdz68i
+          policy: proxy-2c03x3jh3vf1d8n29luesj
         - index: 1
           matches:
             - path:
@@ -208,7 +208,7 @@ configuration:
                 status: 500
                 reason: "spec.rules[5].backendRefs[0]: no ReferenceGrant in namespace other permits Service other/lent"
           timeouts: {}
-          policy: proxycache-1eyaka1k4ex1u7o6xdz68i
+          policy: proxy-2c03x3jh3vf1d8n29luesj
         - index: 6
           matches:
             - path:
@@ -222,7 +222,7 @@ configuration:
               filters: []
               upstream: Service/infra/secure/443
           timeouts: {}
-          policy: proxycache-1eyaka1k4ex1u7o6xdz68i
+          policy: proxy-2c03x3jh3vf1d8n29luesj
   upstreams:
     - key: Service/infra/secure/443
       protocol: http
@@ -237,7 +237,7 @@ configuration:
       protocol: h2c
       endpoints: []
   policies:
-    - key: proxycache-1eyaka1k4ex1u7o6xdz68i
+    - key: proxy-2c03x3jh3vf1d8n29luesj
       cacheName: default
       keyHeaders: []
       requestHeaders: []
@@ -245,7 +245,7 @@ configuration:
       collapsedForwarding: basic
       resultHeader: expose
       heuristicPercent: 0
-      handler: proxycache
+      handler: proxy
 statuses:
   - object: BackendTLSPolicy infra/pinned
     generation: 1
@@ -441,8 +441,8 @@ statuses:
           name: some
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - "Accepted True Accepted: The policy is accepted"
-          - "Effective True Effective: The policy is in effect"
+          - "Accepted False Invalid: spec.colour is not supported; caching is off for the targets"
+          - "Effective False NotAccepted: The policy is not in effect; see its Accepted condition"
           - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: XBackendTrafficPolicy infra/later
     generation: 1
@@ -474,5 +474,5 @@ events:
   - "Warning HTTPRoute infra/some UnsupportedFilter: Dropped Rule 1: matches[0].cookies is not supported; Rule 2: matches[0].headers[0].unless is not supported; Rule 3: filters[0].externalAuth.required is not supported; Rule 4: backendRefs[0].filters[0].requestHeaderModifier.rename is not supported"
   - "Warning ListenerSet infra/kept-out Rejected: spec.allowedListeners of Gateway infra/edge does not allow ListenerSets from this namespace"
   - "Warning TCPRoute infra/bytes UnsupportedFilter: Dropped Rule 0: matches is not supported"
-  - "Warning TricksterCachePolicy infra/later UnsupportedField: This version does not support spec.colour; the setting is ignored"
+  - "Warning TricksterCachePolicy infra/later Invalid: spec.colour is not supported; caching is off for the targets"
   - "Warning XBackendTrafficPolicy infra/later UnsupportedField: This version does not support spec.colour; the setting is ignored"

@@ -1,21 +1,33 @@
 import { CACHE_POLICY_TARGETS, type TricksterCachePolicy } from '../../apis/policy/trickster-cache-policy.js';
-import { backendFieldProblem } from '../policies/backends/backend-settings.js';
+import { describeUnreadable } from '../nodes/unsupported-fields.js';
+import {
+  backendFieldProblem,
+  type BackendSettings,
+  settingsOfCachePolicy,
+} from '../policies/backends/backend-settings.js';
 import { parseCacheSettings, type ReadSettings } from '../policies/parse-cache-settings.js';
 import { policyTargetsOf, type PolicyTarget } from '../policies/policy-target.js';
 import type { PolicyCheck } from './checked.js';
 
 export interface TricksterCacheCheck extends PolicyCheck {
   readonly targets: readonly PolicyTarget[];
-  /** Empty when a setting is invalid. */
-  readonly read: ReadSettings;
+  /** Empty when a setting or a target is invalid. */
+  readonly read: ReadSettings & { readonly backends: BackendSettings };
 }
 
-const NOTHING: ReadSettings = { settings: {}, forwarding: {}, cachingFields: [] };
+export const NO_SETTINGS = { settings: {}, forwarding: {}, cachingFields: [], backends: {} };
 
+/** The readable part of a later version's policy still applies, so that its targets keep their headers and timeouts. */
 export function checkTricksterCachePolicy(policy: TricksterCachePolicy): TricksterCacheCheck {
   const targets = policyTargetsOf(policy, CACHE_POLICY_TARGETS);
   const parsed = parseCacheSettings(policy.spec);
-  return 'problem' in parsed
-    ? { targets, read: NOTHING, fault: parsed.problem }
-    : { targets, read: parsed, fault: backendFieldProblem(policy.spec) };
+  const invalid =
+    'problem' in parsed
+      ? parsed.problem
+      : (backendFieldProblem(policy.spec) ?? targets.find(({ fault }) => fault)?.fault);
+  const read =
+    'problem' in parsed || invalid
+      ? NO_SETTINGS
+      : { ...parsed, backends: settingsOfCachePolicy(policy.spec) };
+  return { targets, read, fault: describeUnreadable(policy) ?? invalid };
 }

@@ -11,7 +11,7 @@ import {
 import type { KubernetesObject } from '../../apis/meta.js';
 import { trafficPolicyProblems } from '../../apis/rules/trickster-traffic-policy.js';
 import type { Libraries } from '../libraries.js';
-import { describeUnsupported, unknownFields } from '../nodes/unsupported-fields.js';
+import { describeUnreadable, unknownFields } from '../nodes/unsupported-fields.js';
 import { type PolicyTarget, policyTargetsOf } from '../policies/policy-target.js';
 import type { PolicyCheck } from './checked.js';
 
@@ -30,14 +30,12 @@ export function checkTricksterTrafficPolicy(
   libraries: Libraries,
 ): TricksterTrafficCheck {
   const targets = policyTargetsOf(policy, TRAFFIC_POLICY_TARGETS);
-  const unread = describeInvalid(policy) ?? describePruned(policy);
+  const unread = describeUnreadable(policy) ?? describePruned(policy);
   return {
     targets,
     fault: unread ?? findFault(policy, targets) ?? findBadPattern(policy, libraries),
     restricts:
-      unread !== undefined ||
-      unknownFields(policy).length > 0 ||
-      ACCESS_CONTROL_FIELDS.some((field) => Object.hasOwn(policy.spec, field)),
+      unread !== undefined || ACCESS_CONTROL_FIELDS.some((field) => Object.hasOwn(policy.spec, field)),
     checksAddress: mayCheckAddress(policy),
     httpOnlyFields: ACCESS_CONTROL_FIELDS.filter(
       (field) => Object.hasOwn(policy.spec, field) && !ADDRESS_FIELDS.includes(field),
@@ -62,11 +60,6 @@ function mayCheckAddress(policy: TricksterTrafficPolicy): boolean {
   );
 }
 
-function describeInvalid({ invalidField }: KubernetesObject): Message | undefined {
-  if (invalidField === undefined) return undefined;
-  return detailed(aboutField(invalidField || 'spec', 'is invalid'), { id: 'InvalidManifest' });
-}
-
 /** Names the pruned fields of access controls, and those of a newer version, which may be access controls. */
 function describePruned({ prunedFields = [] }: KubernetesObject): Message | undefined {
   const known = TricksterTrafficPolicySchema.properties.spec.properties;
@@ -81,10 +74,8 @@ function describePruned({ prunedFields = [] }: KubernetesObject): Message | unde
   );
 }
 
-/** What this version of the CRD would have refused, and fields of a newer one: they may restrict access as well. */
+/** What this version of the CRD would have refused. */
 function findFault(policy: TricksterTrafficPolicy, targets: readonly PolicyTarget[]): Message | undefined {
-  const unknown = unknownFields(policy);
-  if (unknown.length > 0) return describeUnsupported(unknown);
   for (const { path, message } of trafficPolicyProblems(policy)) return aboutField(path, message);
   const listeners = targets.findIndex(
     ({ kind, sectionName }) => kind === 'ListenerSet' || (kind === 'Gateway' && sectionName !== undefined),

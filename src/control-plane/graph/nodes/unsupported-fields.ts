@@ -1,4 +1,4 @@
-import { detailed, type Message } from '../../../shared/causes/problem-message.js';
+import { aboutField, detailed, type Message } from '../../../shared/causes/problem-message.js';
 import type { KubernetesObject } from '../../apis/meta.js';
 
 /**
@@ -42,6 +42,15 @@ export interface WithIgnoredFields {
 export function ignoredFieldsOf({ unsupportedFields = [] }: KubernetesObject): WithIgnoredFields {
   const ignored = unsupportedFields.filter((field) => !NARROWING.test(field));
   return ignored.length > 0 ? { ignoredFields: ignored } : {};
+}
+
+/** For objects in which any field may restrict behaviour: why this version cannot read all of it. */
+export function describeUnreadable(object: KubernetesObject): Message | undefined {
+  const { invalidField, invalidReason, unsupportedFields = [] } = object;
+  if (invalidField === undefined)
+    return unsupportedFields.length > 0 ? describeUnsupported(unsupportedFields) : undefined;
+  const message = aboutField(invalidField || 'spec', invalidReason ?? 'is invalid');
+  return invalidReason === undefined ? detailed(message, { id: 'InvalidManifest' }) : message;
 }
 
 export function describeUnsupported(fields: readonly string[]): Message {

@@ -1,5 +1,4 @@
 import type { Message } from '../../../shared/causes/problem-message.js';
-import type { Condition } from '../../apis/meta.js';
 import { changedKeys } from '../../../shared/util/collections/differences.js';
 import { updateMap } from '../../../shared/util/collections/versioned-map.js';
 import { compareAge } from '../conflicts/precedence.js';
@@ -10,7 +9,6 @@ import { findMissing, type PolicyTarget, type TargetRows } from './policy-target
 
 interface TargetingNode extends Aged {
   readonly targets: readonly PolicyTarget[];
-  readonly refused?: Condition;
 }
 
 /** For each target, in their order: which part of it does not exist. */
@@ -43,7 +41,7 @@ export class AttachedPolicies<Node extends TargetingNode> {
   readonly #attached: DerivedMap<TargetRows, Node, AttachedPolicy<Node>>;
   #last: PolicyAttachments<Node> = { policies: new Map(), byTarget: new Map() };
 
-  constructor(placementsOf: (node: Node, missing: Missing) => readonly Placement<Node>[] = validPlacements) {
+  constructor(placementsOf: (node: Node, missing: Missing) => readonly Placement<Node>[]) {
     this.#attached = new DerivedMap((node, lookup) => {
       const missing = node.targets.map((target) => findMissing(target, lookup));
       return { node, missing, placements: placementsOf(node, missing) };
@@ -70,13 +68,4 @@ export class AttachedPolicies<Node extends TargetingNode> {
     );
     return (this.#last = { policies, byTarget: updateMap(before.byTarget, lists) });
   }
-}
-
-function validPlacements<Node extends TargetingNode>(
-  node: Node,
-  missing: Missing,
-): readonly Placement<Node>[] {
-  return node.refused
-    ? []
-    : node.targets.flatMap(({ key }, index) => (missing[index] === undefined ? [{ key, node }] : []));
 }

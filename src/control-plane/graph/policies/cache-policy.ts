@@ -1,7 +1,7 @@
-import { atField, type Message } from '../../../shared/causes/problem-message.js';
+import { atField, type Message, suffixed } from '../../../shared/causes/problem-message.js';
 import type { TricksterCachePolicy } from '../../apis/policy/trickster-cache-policy.js';
 import type { Condition } from '../../apis/meta.js';
-import { type BackendSettings, settingsOfCachePolicy } from './backends/backend-settings.js';
+import type { BackendSettings } from './backends/backend-settings.js';
 import type { CacheSettings } from './cache-settings.js';
 import type { ReadSettings } from './parse-cache-settings.js';
 import type { ConfiguredNames } from '../nodes/class-parameters.js';
@@ -9,21 +9,27 @@ import { cachePolicyConditions } from '../conditions/cache-policy.js';
 import { objectRefOf, type ObjectRef } from '../../apis/object-ref.js';
 import { createdAtOf } from '../conflicts/precedence.js';
 import type { Aged } from '../conflicts/aged.js';
-import type { PolicyTarget } from './policy-target.js';
+import { type PolicyTarget, wholeKeyOf } from './policy-target.js';
 import type { WithUnmatchedSelectors } from './selected-targets.js';
-import { ignoredFieldsOf, type WithIgnoredFields } from '../nodes/unsupported-fields.js';
+import type { Missing, Placement } from './attached-policies.js';
 import type { Checked } from '../checks/checked.js';
-import { checkTricksterCachePolicy, type TricksterCacheCheck } from '../checks/trickster-cache-policy.js';
+import {
+  checkTricksterCachePolicy,
+  NO_SETTINGS,
+  type TricksterCacheCheck,
+} from '../checks/trickster-cache-policy.js';
 
 /** A TricksterCachePolicy on its own. */
-export interface CachePolicyNode extends Aged, WithIgnoredFields, ReadSettings {
+export interface CachePolicyNode extends Aged, ReadSettings {
   readonly ref: ObjectRef;
   readonly generation: number;
   readonly targets: readonly PolicyTarget[];
   /** Its settings for the endpoints of backends. */
   readonly backends: BackendSettings;
-  /** Why the policy has no effect, regardless of its targets. */
+  /** Why the policy is not accepted, regardless of its targets. */
   readonly refused?: Condition;
+  /** A value of the policy cannot be read. It may keep responses private, so nothing is cached for the targets. */
+  readonly disablesCaching: boolean;
   readonly resolvedRefs: Condition;
   /** Describes each part that is valid but has no effect, beginning with its field. */
   readonly ineffective: readonly Message[];
@@ -33,10 +39,10 @@ export function resolveCachePolicy(
   policy: Checked<TricksterCachePolicy, TricksterCacheCheck> & WithUnmatchedSelectors,
   names: ConfiguredNames,
 ): CachePolicyNode {
-  const { metadata, spec } = policy;
+  const { metadata } = policy;
   const { targets, read, fault } = policy.check ?? checkTricksterCachePolicy(policy);
   const unknown = findUnknownName(read.settings, names);
-  const refused = refuse(targets, fault ?? unknown);
+  const problem = fault ? suffixed(fault, '; caching is off for the targets') : unknown;
   const id = `${metadata.namespace}/${metadata.name}`;
   const { purgeRequests } = read.settings;
   return {
@@ -47,25 +53,30 @@ export function resolveCachePolicy(
     targets,
     ...read,
     ...(purgeRequests && { settings: { ...read.settings, purgeRequests: { ...purgeRequests, scope: id } } }),
-    backends: settingsOfCachePolicy(spec),
-    ...(refused && { refused }),
+    ...(fault && unknown && NO_SETTINGS),
+    ...(problem && { refused: cachePolicyConditions.invalid(problem) }),
+    disablesCaching: fault !== undefined,
     resolvedRefs:
       unknown === undefined
         ? cachePolicyConditions.resolvedRefs()
         : cachePolicyConditions.cacheNotFound(unknown),
     ineffective: policy.unmatchedSelectors ?? [],
-    ...ignoredFieldsOf(policy),
   };
 }
 
-/** The oldest policy of a target applies. The list is sorted newest first. */
+/** The oldest policy of a target applies, and an accepted one before all others. The list is sorted newest first. */
 export function winnerOf(nodes: readonly CachePolicyNode[] | undefined): CachePolicyNode | undefined {
-  return nodes?.at(-1);
+  return nodes?.findLast(({ refused }) => !refused) ?? nodes?.at(-1);
 }
 
-function refuse(targets: readonly PolicyTarget[], problem: Message | undefined): Condition | undefined {
-  const fault = problem ?? targets.find((target) => target.fault !== undefined)?.fault;
-  return fault === undefined ? undefined : cachePolicyConditions.invalid(fault);
+/** If a policy that disables caching names an unknown section, it applies to the whole object. */
+export function cachePlacements(
+  node: CachePolicyNode,
+  missing: Missing,
+): readonly Placement<CachePolicyNode>[] {
+  if (node.disablesCaching)
+    return node.targets.map((one, index) => ({ key: missing[index] ? wholeKeyOf(one) : one.key, node }));
+  return node.targets.flatMap(({ key }, index) => (node.refused || missing[index] ? [] : [{ key, node }]));
 }
 
 /** `undefined` when every name is in the configuration file. */

@@ -1,7 +1,7 @@
 import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
 import type { TelemetryPolicy } from '../../apis/gateway/telemetry-policy.js';
 import { BackendUseFinder, type BackendUse } from './backend-use.js';
-import { resolveCachePolicy, type CachePolicyNode } from './cache-policy.js';
+import { cachePlacements, resolveCachePolicy, type CachePolicyNode } from './cache-policy.js';
 import type { GraphContext } from '../context.js';
 import type { Tables } from '../memory/lookup.js';
 import { reuseMap } from '../memory/reuse-map.js';
@@ -78,7 +78,7 @@ const UNUSED: BackendUse = { gatewaysOf: () => new Set() };
 /** Resolves policies. Unchanged results are the same objects as in the previous pass. */
 export class PolicyResolver {
   readonly #cacheNodes: DerivedMap<Rows, TricksterCachePolicy, CachePolicyNode>;
-  readonly #cache = new AttachedPolicies<CachePolicyNode>();
+  readonly #cache = new AttachedPolicies(cachePlacements);
   readonly #affected = new AffectedRoutes<RuleCacheSettings, keyof CachePolicyReach>(
     'reached',
     'effective',

@@ -4,7 +4,7 @@ import { type SeriesParameters, seriesParametersOf } from '../nodes/class-series
 import type { ResolvedBackend } from '../references/resolved-backend.js';
 import type { HttpRuleNode } from '../nodes/http-route.js';
 import type { RouteNode } from '../nodes/route.js';
-import { targetKeysOf } from './policy-target.js';
+import { listenerKeysOf, targetKeysOf } from './policy-target.js';
 import { type CachePolicyNode, winnerOf } from './cache-policy.js';
 
 type PoliciesByTarget = ReadonlyMap<string, readonly CachePolicyNode[]>;
@@ -56,7 +56,11 @@ export function routeCacheSettings(
   const winners = new Winners(policies, isGrpc);
   const base = isGrpc ? {} : settingsOfClass(parameters);
   const series = seriesParametersOf(parameters);
-  const above = winners.find([`Gateway/${gateway}`, ...targetKeysOf(route)]);
+  // Only a later version's policy can target listeners. It has no settings here, and disables caching.
+  const listeners = route.parents.flatMap(({ attached }) =>
+    attached.flatMap(({ listener }) => (listener.gateway === gateway ? listenerKeysOf(listener) : [])),
+  );
+  const above = winners.find([`Gateway/${gateway}`, ...listeners, ...targetKeysOf(route)]);
   for (const rule of route.rules.rules) {
     const own = rule.name === undefined ? [] : winners.find([`${route.key}/${rule.name}`]);
     const layers = new Layers({ base, series }, [...above, ...own]);
@@ -114,6 +118,7 @@ function policiesOfService(backend: ResolvedBackend, winners: Winners): readonly
 interface PolicyInputs {
   readonly key: string;
   readonly settings: CacheSettings;
+  readonly disablesCaching?: boolean;
 }
 
 /** The policies that apply to routes of one kind, by their targets. */
@@ -127,10 +132,12 @@ class Winners {
   }
 
   find(keys: readonly string[]): readonly PolicyInputs[] {
-    return keys.flatMap((key) => {
-      const node = winnerOf(this.#nodes.get(key));
-      if (!node) return [];
-      if (!this.#isGrpc) return [{ key, settings: node.settings }];
+    return keys.flatMap((key): readonly PolicyInputs[] => {
+      const nodes = this.#nodes.get(key);
+      const node = winnerOf(nodes);
+      if (!nodes || !node) return [];
+      const disablesCaching = nodes.some((one) => one.disablesCaching);
+      if (!this.#isGrpc) return [{ key, settings: node.settings, disablesCaching }];
       const { forwarding } = node;
       // X-Trickster-Result is about the cache.
       return Object.keys(forwarding).length > 0
@@ -167,6 +174,8 @@ class Layers {
   merged(): CacheSettings {
     const { base, series } = this.#ofClass;
     const merged = this.policies.reduce((below, { settings }) => mergeCacheSettings(below, settings), base);
+    // A more specific policy cannot turn caching on again, because it would lack the unreadable setting.
+    if (this.policies.some(({ disablesCaching }) => disablesCaching)) return { ...merged, handler: 'proxy' };
     return merged.provider === undefined ? merged : { ...series, ...merged };
   }
 

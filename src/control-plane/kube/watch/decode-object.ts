@@ -1,18 +1,50 @@
-import type { Kind } from '../../apis/kinds.js';
+import { isRecord } from '../../../shared/util/is-record.js';
+import { DEFINITIONS, type Kind } from '../../apis/kinds.js';
+import type { KubernetesObject } from '../../apis/meta.js';
 import type { ObjectsByKind } from '../../apis/objects.js';
 import { parseObject } from '../../apis/validate.js';
+import type { FieldProblem } from '../../apis/validation/field-problem.js';
+import { listAt, textAt } from '../client/json.js';
 import type { Decoded } from './object-store.js';
 import { withMissingFields } from './pruned-fields.js';
 
 /**
- * Decodes an object from the API server. The server has validated it, so only the fields in use are checked
- * again.
+ * Decodes an object from the API server. The server has validated it, but maybe with the CRD of a later version. A policy
+ * or filter with a value that this version's CRD refuses is read in part, because dropping it would open its targets.
  */
 export function decodeObject<K extends Kind>(kind: K, raw: unknown): Decoded<ObjectsByKind[K]> {
-  const parsed = parseObject(kind, raw);
-  if ('object' in parsed)
-    return {
-      object: kind === 'TricksterTrafficPolicy' ? withMissingFields(parsed.object, raw) : parsed.object,
-    };
-  return { problem: parsed.problems.map(({ path, message }) => `${path} ${message}`.trim()).join('; ') };
+  const found = kind.startsWith('Trickster') ? DEFINITIONS[kind].parser.findRefused(raw) : [];
+  const refused = found.filter(({ path }) => path.startsWith('spec.'));
+  const [first] = refused;
+  const parsed = parseObject(kind, first ? readablePart(raw, refused) : raw);
+  if ('problems' in parsed)
+    return { problem: parsed.problems.map(({ path, message }) => `${path} ${message}`.trim()).join('; ') };
+  const object = kind === 'TricksterTrafficPolicy' ? withMissingFields(parsed.object, raw) : parsed.object;
+  if (!first) return { object };
+  const { unsupportedFields: unknown = [] }: KubernetesObject = object;
+  // The paths decide whether TCP, TLS and UDP close too.
+  const unsupportedFields = [...refused.map(({ path }) => path), ...unknown];
+  const invalid = { invalidField: first.path, invalidReason: first.message, failsOnlyHttp: true };
+  return { object: { ...object, ...invalid, unsupportedFields } };
+}
+
+/** Omits each field of `spec` that has a refused value, except the targets. An unreadable selector selects its whole kind. */
+function readablePart(raw: unknown, refused: readonly FieldProblem[]): unknown {
+  if (!isRecord(raw) || !isRecord(raw['spec'])) return raw;
+  const isRefused = (field: string): boolean =>
+    refused.some(({ path }) => path.startsWith(field) && !/^\w/.test(path.slice(field.length)));
+  const fields = Object.entries(raw['spec']).filter(
+    ([name]) => name === 'targetRefs' || !isRefused(`spec.${name}`),
+  );
+  const selectors = listAt(raw, 'spec', 'targetSelectors').flatMap((selector, index) => {
+    const path = `spec.targetSelectors[${index}]`;
+    if (isRefused(`${path}.kind`)) return [];
+    return [isRefused(path) ? { kind: textAt(selector, 'kind') } : selector];
+  });
+  // Without a target, no status could report the object. It stays unreadable as a whole.
+  if (isRefused('spec.targetSelectors') && selectors.length === 0 && !raw['spec']['targetRefs']) return raw;
+  return {
+    ...raw,
+    spec: { ...Object.fromEntries(fields), ...(selectors.length > 0 && { targetSelectors: selectors }) },
+  };
 }

@@ -134,7 +134,7 @@ async function confirmPruning(
   return new Map([...policies].map(([key, policy]) => [key, withOnlyPruned(policy, crd)]));
 }
 
-/** The gateway skips an object that it cannot decode, too. */
+/** The gateway skips an object that it cannot decode, too. `validate --cluster` names those of our kinds. */
 function decodeAll<K extends Kind>(
   kind: K,
   items: readonly unknown[],

@@ -13,11 +13,15 @@ import {
   type ObjectMaps,
   withForeignPolicies,
 } from '../../../control-plane/apis/cluster-snapshot.js';
+import { TRICKSTER_GROUP } from '../../../control-plane/apis/groups.js';
+import { hasSeveralInstallations } from '../../../control-plane/apis/installations.js';
 import { KINDS } from '../../../control-plane/apis/kinds.js';
 import { keyOf, type KubernetesObject } from '../../../control-plane/apis/meta.js';
 import { EXTERNAL_DNS, roleOfKey } from '../../../control-plane/graph/addresses/load-balancer-keys.js';
+import { describeUnreadable } from '../../../control-plane/graph/nodes/unsupported-fields.js';
 import { selects } from '../../../control-plane/graph/references/label-selector.js';
 import { listAt, textAt, valueAt } from '../../../control-plane/kube/client/json.js';
+import { decodeObject } from '../../../control-plane/kube/watch/decode-object.js';
 import { fallbackCertificate } from '../../../control-plane/secrets/fallback-certificate.js';
 import { FIELD_MANAGER } from '../../../control-plane/status/api-writes.js';
 import { hostRecordIn, hostRecordLocation } from '../../../control-plane/status/host-record-writer.js';
@@ -27,6 +31,7 @@ import { translate } from '../../../control-plane/translation/translate.js';
 import type { Translation } from '../../../control-plane/translation/translation.js';
 import { readControls } from '../../../options/access-controls/configured-controls.js';
 import type { Options } from '../../../options/options.js';
+import { messageText } from '../../../shared/causes/problem-message.js';
 import type { ProxyConfiguration } from '../../../shared/ir/proxy-configuration.js';
 import { messageOf, OperatorError } from '../../../shared/util/errors.js';
 import { productVersion } from '../../../shared/util/version.js';
@@ -93,6 +98,7 @@ export async function compareWithLive(
   const lost = lostParts(served, servedParts(next.configuration));
   const losses = [
     ...newFaults(next, live, options.kubernetes.controllerName),
+    ...unreadableObjects(live, watchedPart(live.cluster, options.kubernetes), next),
     ...causesOf(lost, next),
     ...lost,
     ...(await narrowingLosses(kubectl, live.cluster, next, { flags, options })),
@@ -336,6 +342,26 @@ function newFaults(
         ? [{ subject, message: `${part}${type} would be ${status} (${reason}): ${message}` }]
         : [];
     },
+  );
+}
+
+/** The objects of our kinds that this version cannot read, even if the installed version cannot either. */
+function unreadableObjects(
+  live: LiveCluster,
+  watched: ClusterSnapshot,
+  { statuses }: Translation,
+): readonly Loss[] {
+  const faulty = new Set(badConditions(statuses).map(({ subject }) => subject));
+  return KINDS.filter(({ group }) => group === TRICKSTER_GROUP).flatMap(({ kind, namespaced }) =>
+    live.itemsOf(kind).flatMap((item) => {
+      const [decoded, key] = [decodeObject(kind, item), keyOfItem(item)];
+      const subject = `${kind} ${key}`;
+      if ('problem' in decoded) return { subject, message: `cannot be read: ${decoded.problem}` };
+      const isOfOthers =
+        !watched[kind].has(key) || (namespaced && hasSeveralInstallations(watched) && !faulty.has(subject));
+      const cause = describeUnreadable(decoded.object);
+      return cause && !isOfOthers ? { subject, message: `cannot be read: ${messageText(cause)}` } : [];
+    }),
   );
 }
 

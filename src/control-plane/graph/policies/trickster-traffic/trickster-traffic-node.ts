@@ -19,6 +19,7 @@ import type { Aged } from '../../conflicts/aged.js';
 import { patternKeyOf } from '../../conflicts/namespace-patterns.js';
 import { createdAtOf } from '../../conflicts/precedence.js';
 import type { Scope } from '../../context.js';
+import { describeUnreadable } from '../../nodes/unsupported-fields.js';
 import type { GraphSettings } from '../../settings.js';
 import type { PolicyTarget } from '../policy-target.js';
 import type { WithUnmatchedSelectors } from '../selected-targets.js';
@@ -59,6 +60,7 @@ export function resolveTricksterTraffic(
   const { targets, restricts, checksAddress, httpOnlyFields } = check;
   const { settings, unresolved, skipped = [], missing = unresolved } = readTrafficSettings(policy, scope);
   const fault =
+    describeUnreadable(policy) ??
     unresolved ??
     check.fault ??
     scope.lookup.find('patternOverflows', patternKeyOf('TricksterTrafficPolicy', policy));
