@@ -28,6 +28,7 @@ import { EventSet } from './event-set.js';
 import { type PlannedEvent, warning } from './events.js';
 import { JoinedMaps } from '../../shared/util/collections/joined-maps.js';
 import { gatewayAncestor } from './gateway-ancestor.js';
+import { keyOfRef } from './objects-of-others.js';
 import {
   cachePolicyAncestors,
   type CacheReachRows,
@@ -54,6 +55,8 @@ interface TrafficRows extends ReachRows {
 interface InstallationRows {
   /** Has the key `others` if the cluster has further installations of this gateway. */
   readonly installations: true;
+  /** The objects that only those installations may use. */
+  readonly ofOthers: true;
 }
 
 const OTHERS: ReadonlyMap<string, true> = new Map([['others', true]]);
@@ -78,17 +81,14 @@ export class PolicyStatusPlanner {
     AttachedPolicy<CachePolicyNode>,
     PlannedPolicy
   >((policy, reach) =>
-    planPolicy(policy.node, ownEntries(cachePolicyAncestors(policy, reach, this.#controllerName), reach)),
+    planOwnPart(policy.node, cachePolicyAncestors(policy, reach, this.#controllerName), reach),
   );
   readonly #traffic = new DerivedMap<
     TrafficRows & InstallationRows,
     AttachedPolicy<TricksterTrafficNode>,
     PlannedPolicy
   >((policy, reach) =>
-    planPolicy(
-      policy.node,
-      ownEntries(tricksterTrafficAncestors(policy, reach, this.#controllerName), reach),
-    ),
+    planOwnPart(policy.node, tricksterTrafficAncestors(policy, reach, this.#controllerName), reach),
   );
   readonly #reachedBackends = new JoinedMaps<true>();
   #streamListeners: ReadonlyMap<string, string> = new Map();
@@ -105,7 +105,11 @@ export class PolicyStatusPlanner {
   }
 
   /** One for each kind. `calledTargets` are the Services and ports that the gateway itself sends requests to. */
-  plan(graph: Graph, calledTargets: readonly string[]): readonly PlannedPolicies[] {
+  plan(
+    graph: Graph,
+    calledTargets: readonly string[],
+    ofOthers: ReadonlyMap<string, true>,
+  ): readonly PlannedPolicies[] {
     const { policies, backends: xbackends, hasOtherInstallations } = graph;
     const { cache, cacheReach, tricksterTraffic: traffic } = policies;
     const called = calledTargets.filter((key) => policies.backends.byTarget.has(key));
@@ -117,7 +121,13 @@ export class PolicyStatusPlanner {
     const planned = [
       this.#lists.tls.of(this.#planTls(policies)),
       this.#lists.cache.of(
-        this.#cache.of(cache.policies, { ...cacheReach, backends, byTarget: cache.byTarget, installations }),
+        this.#cache.of(cache.policies, {
+          ...cacheReach,
+          backends,
+          byTarget: cache.byTarget,
+          installations,
+          ofOthers,
+        }),
       ),
       this.#lists.traffic.of(
         this.#traffic.of(traffic.policies, {
@@ -130,6 +140,7 @@ export class PolicyStatusPlanner {
             streamListenersOf(graph),
           )),
           installations,
+          ofOthers,
         }),
       ),
       this.#lists.backends.of(this.#planBackends(xbackends, policies)),
@@ -187,12 +198,17 @@ export class PolicyStatusPlanner {
 }
 
 /** A target that this installation does not serve is no mistake if another one may serve it. */
-function ownEntries(
+function planOwnPart(
+  node: CachePolicyNode | TricksterTrafficNode,
   entries: readonly AncestorStatus[],
   rows: Lookup<InstallationRows>,
-): readonly AncestorStatus[] {
-  if (!rows.find('installations', 'others')) return entries;
-  return entries.filter(({ conditions }) => conditions.every(({ reason }) => reason !== 'NotClaimed'));
+): PlannedPolicy {
+  if (!rows.find('installations', 'others')) return planPolicy(node, entries);
+  if (rows.find('ofOthers', keyOfRef(node.ref))) return planPolicy({ ...node, ineffective: [] }, []);
+  const isOwn = ({ ancestorRef, conditions }: AncestorStatus): boolean =>
+    !rows.find('ofOthers', keyOfRef(ancestorRef)) &&
+    conditions.every(({ reason }) => reason !== 'NotClaimed');
+  return planPolicy(node, entries.filter(isOwn));
 }
 
 function planPolicy(

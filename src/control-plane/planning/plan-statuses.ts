@@ -23,6 +23,7 @@ import type { GraphSettings } from '../graph/settings.js';
 import { EventSet } from './event-set.js';
 import type { PlannedEvent } from './events.js';
 import { gatewayConditionsOf, listenerStatusOf, scopeOf } from './gateway-status.js';
+import { keyOfRef, objectsOfOthers } from './objects-of-others.js';
 import { planEvents, routeEvents } from './plan-events.js';
 import { compareObjects } from './plan-order.js';
 import { ListenerSetPlanner } from './plan-listener-sets.js';
@@ -61,7 +62,7 @@ class RoutePlanner {
     const statuses = [...changes].map(([key, resolved]) => [key, this.#planStatus(key, resolved)] as const);
     for (const [key, resolved] of changes) this.#events.set(key, resolved && routeEvents(resolved));
     return (this.#planned = {
-      statuses: updateSorted(this.#planned.statuses, statuses, keyOf),
+      statuses: updateSorted(this.#planned.statuses, statuses, ({ object }) => keyOfRef(object)),
       events: this.#events.events,
     });
   }
@@ -87,10 +88,6 @@ class RoutePlanner {
       }),
     };
   }
-}
-
-function keyOf({ object: { kind, namespace, name } }: PlannedStatus): string {
-  return `${kind}/${namespace}/${name}`;
 }
 
 export interface PlannedStatuses {
@@ -128,6 +125,7 @@ export class StatusPlanner {
   readonly #statuses = new JoinedLists<PlannedStatus>();
   readonly #order = new KeptOrder<PlannedStatus>((a, b) => compareObjects(a.object, b.object));
   readonly #policies: PolicyStatusPlanner;
+  #ofOthers: ReadonlyMap<string, true> = new Map();
 
   constructor(settings: GraphSettings) {
     this.#settings = settings;
@@ -160,14 +158,22 @@ export class StatusPlanner {
           ]),
       ),
     };
-    const policies = this.#policies.plan(graph, calledTargets);
+    // The commands check every object of their files.
+    const isShared = graph.hasOtherInstallations && this.#settings.compilesAllFilters !== true;
+    this.#ofOthers = reuseMap(
+      this.#ofOthers,
+      isShared ? objectsOfOthers(graph, calledTargets) : new Map<string, true>(),
+    );
+    const policies = this.#policies.plan(graph, calledTargets, this.#ofOthers);
     const ofRoutes = this.#routes.plan(graph.routes);
     const others = [
       ...graph.classes.map((node) => this.#planClass(node, features)),
       ...graph.gateways.map((gateway) => this.#planGateway(gateway, resolutionInputs)),
       ...this.#listenerSets.plan(graph, resolutionInputs.overlaps),
       ...graph.policies.traffic.map((node) => this.#planTraffic(node)),
-      ...graph.filters.map((node) => this.#planFilter(node)),
+      ...graph.filters.flatMap((node) =>
+        this.#ofOthers.has(keyOfRef(node.ref)) ? [] : this.#planFilter(node, isShared),
+      ),
     ];
     this.#events.set('owners', this.#planEvents(graph));
     for (const [position, { events }] of [ofRoutes, ...policies].entries())
@@ -231,14 +237,17 @@ export class StatusPlanner {
     }));
   }
 
-  #planFilter(node: TricksterFilterNode): PlannedStatus {
+  #planFilter(node: TricksterFilterNode, isShared: boolean): PlannedStatus {
     const { ref, generation, accepted, control } = node;
-    return this.#filters.get(`${ref.namespace}/${ref.name}`, [node], () => ({
+    return this.#filters.get(`${ref.namespace}/${ref.name}`, [node, isShared], () => ({
       object: ref,
       generation,
-      status: control
-        ? { shape: 'filter', conditions: [accepted, filterConditions.healthy()], revision: control.revision }
-        : { shape: 'filter', conditions: [accepted] },
+      status: {
+        shape: 'filter',
+        conditions: control ? [accepted, filterConditions.healthy()] : [accepted],
+        ...(control && { revision: control.revision }),
+        ...(isShared && { isShared }),
+      },
     }));
   }
 

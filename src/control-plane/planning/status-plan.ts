@@ -35,6 +35,8 @@ export interface FilterStatus {
   readonly conditions: readonly Condition[];
   /** The version whose failures the status shows. It is not written to the API server. */
   readonly revision?: string;
+  /** Another installation may write the same conditions. */
+  readonly isShared?: true;
 }
 
 /** An Ingress has no status field for conditions. This process shows them, and publishes them as Events. */

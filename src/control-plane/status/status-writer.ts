@@ -22,6 +22,8 @@ import {
   type Withdrawal,
   withdrawEntries,
   withdrawListeners,
+  withdrawVerdict,
+  yieldsTo,
 } from './withdrawals.js';
 
 /** A status that is as planned. */
@@ -139,11 +141,14 @@ export class StatusWriter implements StatusSink {
       const text = textOf(key);
       const ingress = key.kind === 'Ingress' && source?.cluster.Ingress.get(key.key);
       if (ingress) this.#released.delete(ingress);
+      const [synced, observed] = [this.#synced.get(text), this.#options.statuses.get(key)];
       this.#synced.delete(text);
       this.#written.delete(text);
       this.#refusals.delete(text);
       this.#write.forget(text);
       this.#queue.remove(text);
+      if (key.kind === 'TricksterFilter' && synced && observed && source && isUnwanted(source, key, observed))
+        this.#queue.add(text, withdrawVerdict(key, observed, synced.stored));
     }
     if (this.#term === undefined) return;
     this.#enqueue(new Map([...this.#takeDropped(), ...changed]));
@@ -280,7 +285,7 @@ export class StatusWriter implements StatusSink {
     if (synced === undefined || observed === undefined) return;
     if (observed.generation !== synced.planned.generation || observed.uid !== synced.planned.object.uid)
       return;
-    if (sameValue(observed.status, synced.stored)) return;
+    if (sameValue(observed.status, synced.stored) || yieldsTo(observed, synced.planned)) return;
     const { controllerName, clock } = this.#options;
     const merged = mergeStatus(observed.status, synced.planned, { controllerName, now: clock.now() });
     if (merged !== undefined) this.#queue.add(text, synced.planned);

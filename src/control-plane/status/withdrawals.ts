@@ -7,8 +7,9 @@ import type { ObjectRef } from '../apis/object-ref.js';
 import { blockedNamespaces, blocksAll, provesAbsence } from '../apis/source-gaps.js';
 import { condition } from '../graph/conditions/condition.js';
 import { parentOf } from '../graph/nodes/listener-set.js';
-import { listAt, textAt } from '../kube/client/json.js';
+import { listAt, numberAt, textAt } from '../kube/client/json.js';
 import type { ObservedStatus, StatusKey } from '../kube/watch/status-cache.js';
+import { isBad } from '../planning/condition-state.js';
 import type { DesiredStatus, PlannedStatus } from '../planning/status-plan.js';
 
 /** What a plan was made from. */
@@ -83,6 +84,22 @@ export function withdrawListeners(
   );
   const withdrawal = toWithdrawal(key, observed, { shape: 'listenerset', conditions, listeners: [] });
   return { ...withdrawal, requires: { status: observed.status, absentGateway: parseNamespacedName(parent) } };
+}
+
+/** The status of a filter that this installation no longer uses, unless another has replaced it since. */
+export function withdrawVerdict(key: StatusKey, observed: ObservedStatus, written: unknown): Withdrawal {
+  return {
+    ...toWithdrawal(key, observed, { shape: 'filter', conditions: [] }),
+    requires: { status: written },
+  };
+}
+
+/** A filter has one status for all installations that use it. Only a failure replaces another's success, so writes stop. */
+export function yieldsTo({ status: stored }: ObservedStatus, { status, generation }: PlannedStatus): boolean {
+  const verdicts = listAt(stored, 'conditions').map((one) => textAt(one, 'status'));
+  const isCurrent = verdicts.length > 0 && numberAt(stored, 'observedGeneration') === generation;
+  if (status.shape !== 'filter' || !status.isShared || !isCurrent) return false;
+  return verdicts.includes('False') || !status.conditions.some(isBad);
 }
 
 function toWithdrawal(

@@ -1,4 +1,4 @@
-# The other installation reports on the policies of its route. A missing target is a mistake for both.
+# The other installation reports on the policies of its route, and on their missing targets.
 kind: GatewayClass
 metadata: {name: lab}
 spec: {controllerName: trickstercache.org/gateway-controller}

@@ -11,17 +11,6 @@ statuses:
   - object: TricksterTrafficPolicy shop/office
     generation: 1
     shape: policy
-    ancestors:
-      - ancestorRef:
-          group: gateway.networking.k8s.io
-          kind: HTTPRoute
-          namespace: shop
-          name: missing
-        controllerName: trickstercache.org/gateway-controller
-        conditions:
-          - "Accepted False TargetNotFound: HTTPRoute shop/missing in spec.targetRefs does not exist"
-          - "Effective False NotAccepted: The policy is not in effect; see its Accepted condition"
-          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
+    ancestors: []
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning TricksterTrafficPolicy shop/office TargetNotFound: HTTPRoute shop/missing in spec.targetRefs does not exist"

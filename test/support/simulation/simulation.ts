@@ -29,6 +29,8 @@ export interface Slot {
   readonly name: string;
   readonly release: Release;
   readonly faults: Fault[];
+  /** Replaces keys of `kubernetes` in its configuration file. */
+  readonly kubernetes?: object;
   process?: Replica | undefined;
   /** The process crashes right after this many more writes. */
   crashesAfter?: number | undefined;
@@ -109,6 +111,7 @@ export class Simulation {
       ...((this.#options.watchesByName || release !== this.release) && {
         watch_namespaces: [...namespaces, this.teams.system],
       }),
+      ...slot.kubernetes,
     };
     slot.process = new Replica({
       client,

@@ -32,6 +32,8 @@ export interface TricksterTrafficNode
   readonly generation: number;
   readonly targets: readonly PolicyTarget[];
   readonly settings: TrafficSettings;
+  /** The TricksterFilters that it names, even if they cannot be used. */
+  readonly filters: Spec['filters'];
   /** Why it cannot be supported, whatever its targets are. */
   readonly refused?: Condition;
   readonly resolvedRefs: Condition;
@@ -71,6 +73,7 @@ export function resolveTricksterTraffic(
     generation: metadata.generation ?? 0,
     targets,
     settings,
+    filters: policy.spec.filters,
     ...(fault !== undefined && { refused: tricksterTrafficConditions.invalid(fault) }),
     resolvedRefs:
       missing === undefined
