@@ -11,7 +11,8 @@ import { fieldPath, itemPath, type FieldProblem } from '../validation/field-prob
 import { problemWhen, requiredWhen } from './rule.js';
 
 const DNS_LABEL = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/;
-const BASE64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/;
+/** A pattern that repeats groups of four characters would overflow the stack for a value of some megabytes. */
+const isBase64 = (text: string): boolean => text.length % 4 === 0 && /^[A-Za-z0-9+/]*={0,2}$/.test(text);
 
 /** Names of Services and Namespaces become labels of DNS names. */
 export function* nameIsLabel({ metadata: { name } }: KubernetesObject): Generator<FieldProblem> {
@@ -87,7 +88,7 @@ export function* configMapData({ data = {}, binaryData = {} }: ConfigMap): Gener
 function* base64Values(data: Readonly<Record<string, string>>, path: string): Generator<FieldProblem> {
   for (const [key, value] of Object.entries(data))
     yield* problemWhen(
-      !BASE64.test(value.replace(/\s/g, '')),
+      !isBase64(value.replace(/\s/g, '')),
       fieldPath(path, key),
       path === 'data' ? 'must be base64 (or put the text into stringData)' : 'must be base64',
     );

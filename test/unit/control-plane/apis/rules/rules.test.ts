@@ -375,6 +375,7 @@ const others: readonly Case[] = [
       'data["tls.key"] is required for type kubernetes.io/tls',
     ],
   },
+  { kind: 'Secret', name: 'a value of 9 MB', yaml: `data: {ca.crl: "${'A'.repeat(9_000_000)}"}`, want: [] },
   {
     kind: 'ConfigMap',
     name: 'binary data',
