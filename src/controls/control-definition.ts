@@ -13,6 +13,7 @@ import type { AccessControl, AccessControlTypes, ServiceAddress } from '../share
 import type { CacheEffect } from '../shared/ir/cache-owner.js';
 import type { GeoDatabase } from '../shared/ir/geoip.js';
 import type { ControlRole, Stage } from '../shared/ir/request-order.js';
+import type { ClientTrust } from '../shared/ir/tls.js';
 import type { Upstream } from '../shared/ir/upstream.js';
 import { isRecord } from '../shared/util/is-record.js';
 import type { FilterControl } from './filter/config.js';
@@ -151,6 +152,8 @@ export interface References {
     field: string,
   ): string;
   caBundle(kind: 'Secret' | 'ConfigMap', name: string, field: string): string;
+  /** `ca.crt` and the optional `ca.crl`. */
+  clientTrust(kind: 'Secret' | 'ConfigMap', name: string, field: string): ClientTrust;
   /** `field` is the path of the object that has the `backendRef`. */
   backend(ref: BackendObjectReference, field: string): ServiceTarget;
   service(spec: ServiceSpec, field: string): ServiceSettings;

@@ -9,7 +9,15 @@ const read = ({ certificate }: IssuedCertificate) =>
   AsnConvert.parse(new X509Certificate(certificate).raw, Certificate).tbsCertificate;
 
 /** PEM; good for an hour. */
-export function revocationList({ self }: TestAuthority, ...revoked: readonly IssuedCertificate[]): string {
+export function revocationList(authority: TestAuthority, ...revoked: readonly IssuedCertificate[]): string {
+  return datedRevocationList(authority, revoked, 3_600_000);
+}
+
+export function datedRevocationList(
+  { self }: TestAuthority,
+  revoked: readonly IssuedCertificate[],
+  leftMs: number,
+): string {
   const { subject: issuer, signature: signatureAlgorithm } = read(self);
   const now = new Time(new Date());
   const numbers = new Map([...new Set(revoked)].map((one) => [one, read(one).serialNumber]));
@@ -17,7 +25,7 @@ export function revocationList({ self }: TestAuthority, ...revoked: readonly Iss
     signature: signatureAlgorithm,
     issuer,
     thisUpdate: now,
-    nextUpdate: new Time(new Date(Date.now() + 3_600_000)),
+    nextUpdate: new Time(new Date(Date.now() + leftMs)),
     revokedCertificates: revoked.map(
       (one) => new RevokedCertificate({ userCertificate: numbers.get(one)!, revocationDate: now }),
     ),

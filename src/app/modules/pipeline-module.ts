@@ -1,5 +1,5 @@
 import { ContainerModule, type ServiceIdentifier } from 'inversify';
-import type { BehaviorSubject, Observable } from 'rxjs';
+import { type BehaviorSubject, type Observable, switchMap } from 'rxjs';
 
 import { RECONCILERS } from '../../../controllers/reconcilers.js';
 import { Aggregator } from '../../control-plane/aggregation/aggregator.js';
@@ -34,6 +34,7 @@ import { watchControls } from '../../options/access-controls/watch-controls.js';
 import type { Options } from '../../options/options.js';
 import type { Input } from '../../options/run-options.js';
 import { resolvingExternalNames } from '../external-names/with-external-names.js';
+import { ExpiryTimer } from '../translation/expiry-timer.js';
 import { publishedService } from '../translation/published-service.js';
 import { type AcmeCertificates, translationSettings$ } from '../translation/translation-settings.js';
 
@@ -54,9 +55,12 @@ export function pipelineModule(parts: PipelineParts): ContainerModule {
   const { kubernetes } = options$.value;
   const { controllerName } = kubernetes;
   const input = resolvingExternalNames(parts.sources, kubernetes, parts.input, parts.logger);
-  const settings$ = translationSettings$(options$, parts.logger, parts.input, parts.issued$);
+  const expiries = new ExpiryTimer();
+  const settings$ = translationSettings$(options$, parts.logger, parts.input, parts.issued$).pipe(
+    switchMap((settings) => expiries.renewing(settings)),
+  );
   const accessControls$ = watchControls(options$, parts.logger);
-  const [translate, steps] = [createTranslate(parts), createAsyncSteps(parts)];
+  const [translate, steps] = [createTranslate(parts, expiries), createAsyncSteps(parts)];
   return new ContainerModule(({ bind }) => {
     for (const { kind } of KINDS) {
       // The consumer that injects a source by the token of a kind knows the type of its objects.
@@ -116,7 +120,10 @@ function usageOf({ options$, sources: { usage } }: PipelineParts): UsageInputs |
   return usage && { ...usage, options: () => options$.value };
 }
 
-function createTranslate({ options$, libraries, sources }: PipelineParts): Translate {
+function createTranslate(
+  { options$, libraries, sources }: PipelineParts,
+  { hasExpired }: ExpiryTimer,
+): Translate {
   const { publishedService: published } = options$.value.kubernetes;
   let current: { readonly settings: TranslationSettings; readonly translator: Translator } | undefined;
   return (input) => {
@@ -124,7 +131,11 @@ function createTranslate({ options$, libraries, sources }: PipelineParts): Trans
     if (current?.settings !== settings)
       current = {
         settings,
-        translator: createTranslator(settings, { ...libraries, isSecretRead: sources.isSecretRead }),
+        translator: createTranslator(settings, {
+          ...libraries,
+          hasExpired,
+          isSecretRead: sources.isSecretRead,
+        }),
       };
     return current.translator({
       ...input,

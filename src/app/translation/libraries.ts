@@ -42,6 +42,7 @@ export function createLibraries(
     compileFilter: (program, namespace) => FILTER_COMPILER.compile(program, namespace),
     parseAddressRange: memoised(parseAddressRange),
     canonicalAddress: memoised(canonicalAddress),
+    hasExpired: (atMs) => atMs <= now(),
     ...(lastGood && { lastGoodCertificate: lastGood }),
   };
 }

@@ -26,6 +26,8 @@ export interface Libraries {
    * invalid or missing. If this function is absent, none is kept.
    */
   lastGoodCertificate?(secret: string): CertificatePair | undefined;
+  /** Whether this time, in ms since 1970, has passed. A running gateway translates again when it does. */
+  hasExpired?(atMs: number): boolean;
   /** Whether `kubernetes.secret_namespaces` permits this Secret (`namespace/name`). Absent: all are read. */
   readonly isSecretRead?: ((secret: string) => boolean) | undefined;
 }

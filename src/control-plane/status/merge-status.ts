@@ -53,6 +53,7 @@ const OWNED = {
     'OverlappingTLSConfig',
     'HTTPOnly',
     'ClientCertificateNotRequired',
+    'IncompleteRevocationCheck',
     'Detached',
     'Ready',
   ]),

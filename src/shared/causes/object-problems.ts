@@ -82,6 +82,9 @@ const BY_REASON = {
   InvalidCertificate: degraded(CERTIFICATE),
   InvalidCertificateRef: closed(CERTIFICATE),
   InvalidClientCertificateRef: closed(CERTIFICATE),
+  InvalidCRL: degraded(
+    'Put a current CRL of each CA into ca.crl, in PEM. Until then, revoked clients may be admitted.',
+  ),
   InvalidKind: closed(
     'Correct the group and kind of the reference, such as Service for a backend or ConfigMap for a CA.',
   ),

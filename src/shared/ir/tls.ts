@@ -1,4 +1,5 @@
 import type { SecretBytes } from '../util/secret-bytes.js';
+import type { RevocationList } from '../formats/tls/revocation-list.js';
 import type { TlsParameters } from '../formats/tls/tls-parameters.js';
 
 /** A certificate chain with its key. */
@@ -23,15 +24,25 @@ export interface ServerTls {
   readonly http3?: true;
 }
 
+/** What client certificates are verified against. */
+export interface ClientTrust {
+  /** Bundle of trusted CAs, PEM. */
+  readonly caBundle: string;
+  readonly revocations?: readonly RevocationList[];
+}
+
+export function isSameTrust(a: ClientTrust | undefined, b: ClientTrust | undefined): boolean {
+  const [first, second] = [a, b].map((one) => one?.revocations?.map(({ digest }) => digest).join());
+  return a?.caBundle === b?.caBundle && first === second;
+}
+
 /** Client certificates of the Gateway's `tls.frontend` (GEP-91). */
-export interface ClientValidation {
+export interface ClientValidation extends ClientTrust {
   /**
    * `require` fails the handshake on a missing or invalid certificate. `insecure-fallback` requests a
    * certificate but accepts every client.
    */
   readonly mode: 'require' | 'insecure-fallback';
-  /** Bundle of trusted CAs, PEM. */
-  readonly caBundle: string;
 }
 
 /** The settings for TLS to an upstream, from BackendTLSPolicy and the Gateway's `tls.backend`. */
@@ -42,6 +53,8 @@ export interface UpstreamTls {
   readonly caBundle?: string;
   /** When not empty the certificate must have one of these *instead of* `serverName`. */
   readonly subjectAltNames: readonly SubjectAltName[];
+  /** A certificate without a DNS name may have `serverName` as its common name, as in nginx. */
+  readonly matchesCommonName?: boolean;
   /** The certificate of the server is not verified. */
   readonly isUnverified?: boolean;
   /** Requests that arrived without TLS are forwarded without TLS. */

@@ -3,9 +3,11 @@ import { SecretBytes } from './secret-bytes.js';
 /** The same data with its secrets as plain text. */
 export type Revealed<T> = T extends SecretBytes
   ? string
-  : T extends object
-    ? { readonly [K in keyof T]: Revealed<T[K]> }
-    : T;
+  : T extends SharedArrayBuffer
+    ? T
+    : T extends object
+      ? { readonly [K in keyof T]: Revealed<T[K]> }
+      : T;
 
 /** Converts a value to plain data that can be sent to another thread. Parts without a secret are not copied. The result must never be printed. */
 export function revealed<T>(value: T): Revealed<T>;

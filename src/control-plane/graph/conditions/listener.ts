@@ -105,6 +105,8 @@ export const listenerConditions = {
         { field: 'spec.tls.frontend.default' },
       ),
     ),
+  /** A warning. */
+  incompleteRevocationCheck: reporter('IncompleteRevocationCheck', 'True', 'InvalidCRL'),
 
   overlappingHostnames: (hostnames: readonly string[]): Condition =>
     reporting(

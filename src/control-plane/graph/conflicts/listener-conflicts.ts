@@ -1,3 +1,4 @@
+import { isSameTrust } from '../../../shared/ir/tls.js';
 import type { Condition } from '../../apis/meta.js';
 import { withRepeatedKey } from '../../../shared/util/collections/collections.js';
 import { isPodPort } from '../addresses/pod-ports.js';
@@ -241,7 +242,7 @@ function hasSameTermination(a: TerminationSpec, b: TerminationSpec): boolean {
     b.carries === 'http' &&
     JSON.stringify(a.parameters) === JSON.stringify(b.parameters) &&
     a.clientValidation?.mode === b.clientValidation?.mode &&
-    a.clientValidation?.caBundle === b.clientValidation?.caBundle
+    isSameTrust(a.clientValidation, b.clientValidation)
   );
 }
 

@@ -1,4 +1,10 @@
 import { absentGrant, detailed, type Message, prefixed } from '../../../shared/causes/problem-message.js';
+import { certificatesOf, distinguishedName } from '../../../shared/formats/tls/certificates.js';
+import {
+  listsOf,
+  type RevocationList,
+  type Revocations,
+} from '../../../shared/formats/tls/revocation-list.js';
 import { readCaBundle, isTrustBundle } from '../references/ca-bundle.js';
 import type { Condition } from '../../apis/meta.js';
 import type { FrontendTlsConfig, Gateway } from '../../apis/gateway/gateway.js';
@@ -10,6 +16,7 @@ import type { Scope } from '../context.js';
 import { GATEWAY_GROUP } from '../../apis/groups.js';
 import { isImplied } from '../../apis/ingress/implied-names.js';
 import { isPermitted } from '../references/reference-grant.js';
+import { findRevocations } from '../references/revocations.js';
 import { describeUnsupported, narrowingFields } from './unsupported-fields.js';
 import type { ClientValidationNode } from './client-validation-node.js';
 
@@ -22,6 +29,7 @@ interface ResolvedClientValidation {
   /** No reference is valid. The listener fails closed, because it would otherwise accept every client. */
   readonly accepted?: Condition;
   readonly skippedValidation?: Condition;
+  readonly revocationWarning?: Condition;
 }
 
 /** The client certificate that a listener requires. */
@@ -100,7 +108,48 @@ export function resolveClientValidation(
     return { ...resolvedRefs, accepted: listenerConditions.unsupportedValue(message) };
   }
   const mode = validation.mode === 'AllowValidOnly' ? 'require' : 'insecure-fallback';
-  return { ...resolvedRefs, clientValidation: { mode, caBundle: bundles.join('\n') } };
+  const { revocations, ...warning } = isShared ? {} : resolveRevocations(validation, found, gateway, scope);
+  const clientValidation = {
+    mode,
+    caBundle: bundles.join('\n'),
+    ...(revocations && { revocations }),
+  } as const;
+  return { ...resolvedRefs, ...warning, clientValidation };
+}
+
+/** The `ca.crl` beside each usable `ca.crt`. A faulty one locks nobody out, and what it revokes stays revoked. */
+function resolveRevocations(
+  { caCertificateRefs, field }: ClientCertificateRequirement,
+  bundles: readonly (string | Condition)[],
+  { metadata }: Gateway,
+  scope: Scope,
+): { readonly revocations?: readonly RevocationList[]; readonly revocationWarning?: Condition } {
+  const resolved = caCertificateRefs.flatMap(({ kind, namespace = metadata.namespace, name }, index) => {
+    const [key, bundle] = [`${namespace}/${name}`, bundles[index]];
+    const found = typeof bundle === 'string' && findRevocations(kind, key, scope);
+    if (!found) return [];
+    const problems = listProblems(found, bundle, scope).map((one) => `ca.crl of ${kind} ${key} ${one}`);
+    return { lists: found.lists.filter(({ entries }) => entries > 0), problems };
+  });
+  const revocations = resolved.flatMap(({ lists }) => lists);
+  const text = resolved.flatMap(({ problems }) => problems).join('; ');
+  const revocationWarning = listenerConditions.incompleteRevocationCheck(atRequirement(field, text));
+  return { ...(revocations.length > 0 && { revocations }), ...(text !== '' && { revocationWarning }) };
+}
+
+function listProblems(
+  { lists, problem }: Revocations,
+  bundle: string,
+  { libraries }: Scope,
+): readonly string[] {
+  if (problem !== undefined) return [problem];
+  const missing = certificatesOf(bundle)
+    .filter((authority) => listsOf(authority, lists).length === 0)
+    .map(({ subject }) => `has no CRL signed by ${distinguishedName(subject)}`);
+  const earliest = lists.reduce((least, { nextUpdateMs }) => Math.min(least, nextUpdateMs), Infinity);
+  return libraries.hasExpired?.(earliest) === true
+    ? [...missing, `has a CRL that expired at ${new Date(earliest).toISOString()}`]
+    : missing;
 }
 
 /** The PEM text, or what is wrong with the reference. */

@@ -68,4 +68,5 @@ export interface TerminationSpec {
   readonly http3?: Condition;
   /** Set if the Gateway requires client certificates by default, which does not apply to this listener. */
   readonly skippedValidation?: Condition;
+  readonly revocationWarning?: Condition;
 }

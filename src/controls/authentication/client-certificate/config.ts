@@ -1,3 +1,5 @@
+import type { RevocationList } from '../../../shared/formats/tls/revocation-list.js';
+
 declare module '../config.js' {
   interface AuthenticationMethodTypes {
     'client-certificate': ClientCertificateAuth;
@@ -15,8 +17,8 @@ export interface ClientCertificateAuth {
   readonly unverifiedStatus: number;
   /** The PEM bundle of the issuing CAs, for when the handshake did not verify against them. */
   readonly caBundle?: string;
-  /** The revocation lists of those CAs, in PEM. */
-  readonly crl?: string;
+  /** The revocation lists of those CAs. */
+  readonly revocations?: readonly RevocationList[];
   /** The maximum number of intermediate certificates between the client's and the CAs. Default: 0. */
   readonly intermediates?: number;
   /**

@@ -4,7 +4,6 @@ import { atField } from '../../../shared/causes/problem-message.js';
 import { type Described, objectName, oneOf } from '../../../control-plane/apis/schema.js';
 import { named, section, value } from '../../../shared/formats/options/fields.js';
 import { readName } from '../../../shared/formats/options/readers.js';
-import { revocationListsOf } from '../../../shared/formats/tls/x509-details.js';
 import { type References, Unresolved } from '../../control-definition.js';
 import { flag, header, text, texts } from '../../schema-parts.js';
 import type { MethodDefinition } from '../method-definition.js';
@@ -132,11 +131,8 @@ export const clientCertificateKeys = { client_certificate: Type.Optional(certifi
 type Options = MethodOptions<typeof clientCertificateKeys>;
 type Spec = Described<typeof clientCertificateSchema>;
 
-interface ClientCertificateSettings extends Omit<Spec, 'caFrom'> {
-  readonly caBundle?: string;
-  /** Revocation lists, PEM. */
-  readonly crl?: string;
-}
+interface ClientCertificateSettings
+  extends Omit<Spec, 'caFrom'>, Pick<ClientCertificateAuth, 'caBundle' | 'revocations'> {}
 
 export const clientCertificateMethod: MethodDefinition<
   Spec,
@@ -164,16 +160,7 @@ function resolveCertificate({ caFrom, ...rest }: Spec, references: References): 
   const problem = rest.subject === undefined ? undefined : references.regexProblem(rest.subject);
   if (problem !== undefined) throw new Unresolved(atField(`${field}.subject`, problem));
   if (!caFrom) return rest;
-  const source = `${field}.caFrom`;
-  const caBundle = references.caBundle(caFrom.kind ?? 'ConfigMap', caFrom.name, source);
-  const { 'ca.crl': crl } =
-    caFrom.kind === 'Secret'
-      ? references.secret(caFrom.name, source)
-      : references.configMap(caFrom.name, source);
-  if (crl === undefined) return { ...rest, caBundle };
-  if (!revocationListsOf(crl))
-    throw new Unresolved(atField(source, `ca.crl of ${caFrom.name} is not a PEM-encoded CRL`));
-  return { ...rest, caBundle, crl };
+  return { ...rest, ...references.clientTrust(caFrom.kind ?? 'ConfigMap', caFrom.name, `${field}.caFrom`) };
 }
 
 /** A client certificate's parts under their names in policies. */

@@ -4,9 +4,12 @@ import type { DownstreamContext } from '../../../engine/pipeline/exchange/downst
 import type { AuthExchange } from '../../../engine/pipeline/exchange/exchange.js';
 import { FieldList } from '../../../engine/pipeline/exchange/message/fields.js';
 import { compilePattern, type Pattern } from '../../../engine/pipeline/routing/pattern.js';
+import { authoritiesOf, certificateProblem } from '../../../engine/transport/client-verification.js';
+import { nginxNameOf } from '../../../engine/transport/openssl/peer-certificate.js';
 import { alternativeNamesOf } from '../../../engine/transport/tls/identity.js';
 import type { PeerCertificate } from '../../../engine/transport/transport.js';
-import { revocationListsOf } from '../../../shared/formats/tls/x509-details.js';
+import { distinguishedName } from '../../../shared/formats/tls/certificates.js';
+import type { ClientTrust } from '../../../shared/ir/tls.js';
 import {
   type Admission,
   type Authenticator,
@@ -16,52 +19,25 @@ import {
 } from '../../../engine/pipeline/exchange/authentication/authenticator.js';
 import type { MethodStep } from '../authenticator.js';
 import { fieldValueOf, IdentityFields } from '../../../engine/pipeline/exchange/message/identity-fields.js';
-import type { ClientCertificateAuth } from './config.js';
-import {
-  certificatesOf,
-  chainProblem,
-  distinguishedName,
-  type Trust,
-} from '../../../shared/formats/tls/verify-chain.js';
+import type { CertificatePart, ClientCertificateAuth } from './config.js';
 
-/** A part of the client certificate that can be passed to a backend. */
-export type CertificatePart =
-  | 'verification'
-  | 'subject'
-  | 'issuer'
-  | 'subject-alt-names'
-  | 'serial-number'
-  | 'fingerprint'
-  | 'certificate';
-
-/** If no CAs are given, those of the Gateway apply. */
-export interface ClientCertificateOptions extends Trust {
-  /** Rejects requests without a valid certificate. */
-  readonly isRequired: boolean;
-  /** Rejects a client whose certificate fails verification, even if a certificate is optional. */
-  readonly refusesInvalid: boolean;
-  /** The status for requests that are rejected for lack of a valid certificate. */
-  readonly unverifiedStatus: number;
-  /**
-   * The certificate must have one of these alternative names. `*.a.test` matches any subdomain. If empty, any name is
-   * allowed.
-   */
-  readonly names: readonly string[];
-  /** The pattern that the subject, in RFC 4514 form, must match. */
+export interface ClientCertificateOptions extends Omit<
+  ClientCertificateAuth,
+  'type' | 'subject' | keyof ClientTrust
+> {
+  /** If absent, the CAs of the Gateway apply. */
+  readonly trust?: ClientTrust | undefined;
   readonly subject?: Pattern | undefined;
-  readonly headers: readonly { readonly part: CertificatePart; readonly header: string }[];
-  /** The URL that rejected clients are redirected to. Default: respond with 403. */
-  readonly refusalUrl?: string | undefined;
-  /** In ms since 1970. */
-  readonly now: () => number;
 }
+
+/** The headers of ingress-nginx, whose names have nginx's format. Policies that `migrate` writes use them too. */
+const NGINX_HEADER = /^ssl-client-(?:subject|issuer)-dn$/i;
 
 /** Authenticates by the certificate of the client's TLS connection. It is checked once per connection. */
 export class ClientCertificateAuthenticator implements Authenticator {
   readonly identityFields: IdentityFields;
   readonly #options: ClientCertificateOptions;
   readonly #verdicts = new WeakMap<DownstreamContext, Verdict>();
-  #gateway: { readonly bundle: string } & Pick<Trust, 'authorities'> = { bundle: '', authorities: [] };
 
   constructor(options: ClientCertificateOptions) {
     this.#options = options;
@@ -90,7 +66,7 @@ export class ClientCertificateAuthenticator implements Authenticator {
     if ((isRequired || refusesInvalid) && problem !== undefined)
       return this.#refusal(unverifiedStatus, `invalid client certificate: ${problem}`);
     const name = distinguishedName(certificate.subject);
-    if (problem === undefined && !this.#isWanted(certificate, name))
+    if (problem === undefined && !this.#isWanted(certificate))
       return this.#refusal(403, 'the client certificate has none of the allowed names');
     const identity = this.#identityOf(certificate, problem === undefined ? 'SUCCESS' : `FAILED:${problem}`);
     return problem === undefined
@@ -98,27 +74,24 @@ export class ClientCertificateAuthenticator implements Authenticator {
       : { allowed: true, user: '', identity };
   }
 
-  #isWanted(certificate: X509Certificate, name: string): boolean {
-    const { names, subject } = this.#options;
-    return (names.length === 0 || hasName(certificate, names)) && subject?.test(name) !== false;
+  #isWanted(certificate: X509Certificate): boolean {
+    const { names, subject, headers } = this.#options;
+    // The pattern is matched against the text that the backend gets.
+    const header = headers.find(({ part }) => part === 'subject')?.header ?? '';
+    return (
+      (names.length === 0 || hasName(certificate, names)) &&
+      subject?.test(nameOf(certificate, 'subject', header)) !== false
+    );
   }
 
-  #problemOf(
-    { raw, issuers = [] }: PeerCertificate,
-    { isClientVerified, handshake }: DownstreamContext,
-  ): string | undefined {
-    const options = this.#options;
-    if (options.authorities.length === 0 && isClientVerified) return undefined;
+  #problemOf(peer: PeerCertificate, { isClientVerified, handshake }: DownstreamContext): string | undefined {
+    const { trust, intermediates = 0 } = this.#options;
+    if (trust) return certificateProblem(peer, trust, { intermediates, needsCurrentLists: true });
+    if (isClientVerified) return undefined;
     // With `AllowInsecureFallback`, the handshake has accepted the certificate without a check.
-    const authorities =
-      options.authorities.length > 0 ? options.authorities : this.#gatewayAuthorities(handshake?.clientCa);
-    if (authorities.length === 0) return 'the certificate was not verified';
-    return chainProblem([raw, ...issuers], { ...options, authorities }, options.now());
-  }
-
-  #gatewayAuthorities(bundle = ''): readonly X509Certificate[] {
-    if (this.#gateway.bundle !== bundle) this.#gateway = { bundle, authorities: certificatesOf(bundle) };
-    return this.#gateway.authorities;
+    return handshake?.clientCa
+      ? certificateProblem(peer, handshake.clientCa, { intermediates })
+      : 'the certificate was not verified';
   }
 
   #refusal(status: number, detail: string): Denial {
@@ -156,9 +129,11 @@ function partOf(
 ): string | undefined {
   switch (part) {
     case 'subject':
-      return distinguishedName(certificate.subject);
     case 'issuer':
-      return distinguishedName(certificate.issuer);
+      // A header value cannot end with a space, so backends of nginx do not see an escaped one there either.
+      return NGINX_HEADER.test(header)
+        ? nameOf(certificate, part, header).trimEnd()
+        : nameOf(certificate, part, header);
     case 'subject-alt-names':
       return certificate.subjectAltName;
     case 'serial-number':
@@ -171,6 +146,12 @@ function partOf(
         ? `:${certificate.raw.toString('base64')}:`
         : encodeURIComponent(certificate.toString());
   }
+}
+
+function nameOf(certificate: X509Certificate, part: 'subject' | 'issuer', header: string): string {
+  return NGINX_HEADER.test(header)
+    ? nginxNameOf(certificate.raw, part)
+    : distinguishedName(certificate[part]);
 }
 
 function hasName({ subjectAltName = '' }: X509Certificate, wanted: readonly string[]): boolean {
@@ -186,12 +167,11 @@ function hasName({ subjectAltName = '' }: X509Certificate, wanted: readonly stri
 }
 
 export const clientCertificateStep: MethodStep<ClientCertificateAuth> = {
-  compile: (method) =>
-    new ClientCertificateAuthenticator({
-      ...method,
-      authorities: certificatesOf(method.caBundle ?? ''),
-      revocations: method.crl === undefined ? undefined : (revocationListsOf(method.crl) ?? []),
-      subject: method.subject === undefined ? undefined : compilePattern(method.subject),
-      now: Date.now,
-    }),
+  compile: ({ caBundle, revocations, subject, ...method }) => {
+    const trust = caBundle === undefined ? undefined : { caBundle, ...(revocations && { revocations }) };
+    // An invalid bundle is reported now, and not with the first request.
+    if (trust) authoritiesOf(trust);
+    const pattern = subject === undefined ? undefined : compilePattern(subject);
+    return new ClientCertificateAuthenticator({ ...method, trust, subject: pattern });
+  },
 };

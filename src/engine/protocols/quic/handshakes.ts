@@ -1,4 +1,5 @@
 import { constants } from 'node:crypto';
+import type { ClientValidation } from '../../../shared/ir/tls.js';
 import { loadKoffi } from '../../transport/load-koffi.js';
 import { OpenSslContext } from '../../transport/openssl/openssl-context.js';
 import type { ServerTlsOptions } from '../../transport/transport.js';
@@ -18,6 +19,7 @@ const MAX_NAME_BYTES = 255;
 export interface QuicTls extends Pick<ServerTlsOptions, 'context' | 'clientCertificate'> {
   /** TLS 1.3 suites, separated by colons. Empty: OpenSSL's defaults. */
   readonly cipherSuites: string;
+  readonly clientValidation?: ClientValidation | undefined;
 }
 
 /** Returns undefined to refuse the handshake of the connection `ssl`. */

@@ -2,6 +2,7 @@ import { randomInt } from 'node:crypto';
 import type { CauseId } from '../../../shared/causes/causes.js';
 import { reportCause } from '../../../shared/causes/report-cause.js';
 import { memoryBudget } from '../../../shared/util/memory-budget.js';
+import { revocationRefusal } from '../../transport/client-verification.js';
 import type {
   DatagramHandler,
   DatagramPeer,
@@ -348,8 +349,10 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
   #onSecure(connection: OpenSslConnection): void {
     const accepted = this.#connections.get(connection);
     const selected = accepted && this.#selected.get(accepted.ssl);
-    if (!selected || (selected.clientCertificate === 'require' && !connection.isClientVerified)) {
-      this.#close(connection, 'quic-handshake-failed');
+    const isVerified = selected?.clientCertificate !== 'require' || connection.isClientVerified;
+    const refusal = revocationRefusal(connection, selected?.clientValidation);
+    if (!selected || !isVerified || refusal !== undefined) {
+      this.#close(connection, 'quic-handshake-failed', refusal);
       return;
     }
     connection.handler = this.#service.serve(connection, accepted.client.peer, selected);
@@ -357,8 +360,8 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
     if (!this.isAccepting) connection.handler.drain();
   }
 
-  #close(connection: OpenSslConnection, cause: CauseId): void {
-    if (!connection.isClosing) this.#report(cause, this.#connections.get(connection)?.client.peer);
+  #close(connection: OpenSslConnection, cause: CauseId, detail?: string): void {
+    if (!connection.isClosing) this.#report(cause, this.#connections.get(connection)?.client.peer, detail);
     connection.close(NO_CODE);
   }
 

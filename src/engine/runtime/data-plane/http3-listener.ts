@@ -60,9 +60,10 @@ export class Http3Listener implements QuicService<Http3Server> {
     const found = runtime && tlsServerFor(runtime, name);
     if (!runtime || !found?.tls || !found.server.tls?.http3) return undefined;
     const { server } = found;
+    const { clientValidation } = found.server.tls;
     const ciphers = found.server.tls.parameters?.ciphers?.split(':') ?? [];
     const cipherSuites = ciphers.filter((cipher) => cipher.startsWith('TLS_')).join(':');
-    return { ...found.tls.find(name), cipherSuites, name, server, runtime };
+    return { ...found.tls.find(name), cipherSuites, clientValidation, name, server, runtime };
   }
 
   serve(connection: OpenSslConnection, peer: DatagramPeer, selected: Http3Server): QuicHandler {

@@ -1,5 +1,5 @@
 import type { Listener, Server } from '../../../shared/ir/listener.js';
-import type { Certificate } from '../../../shared/ir/tls.js';
+import type { Certificate, ServerTls } from '../../../shared/ir/tls.js';
 import { messageOf } from '../../../shared/util/errors.js';
 import type { Steps } from '../../../shared/util/async/steps.js';
 import { TrustedProxies } from '../../pipeline/exchange/client-address/trusted-proxies.js';
@@ -108,7 +108,7 @@ export class ListenerRuntimes {
       const alpn = application.type === 'http' ? HTTP_ALPN : (tls.parameters?.alpn ?? []);
       const clientCertificate = clientCertificateOf(validation?.mode);
       return new CertificateChoice(keyPairs, (suited) => {
-        const context = contexts.server({ keyPairs: suited, ...clients, parameters: tls.parameters });
+        const context = contexts.server({ keyPairs: suited, ...clients, parameters: parametersOf(tls) });
         return { context, alpn, clientCertificate };
       });
     } catch (error) {
@@ -116,6 +116,12 @@ export class ListenerRuntimes {
       return undefined;
     }
   }
+}
+
+/** A resumed session has no intermediate certificates, so it could outlive the revocation of one. */
+function parametersOf({ clientValidation, parameters }: ServerTls): ServerTls['parameters'] {
+  const isRevoking = clientValidation?.mode === 'require' && clientValidation.revocations;
+  return isRevoking ? { ...parameters, resumesSessions: false } : parameters;
 }
 
 function runtimeOf(listener: Listener, servers: readonly TlsServer[]): ListenerRuntime {

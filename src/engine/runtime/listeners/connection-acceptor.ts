@@ -14,6 +14,7 @@ import { ProxyHeaderReader } from '../../protocols/proxy-protocol/proxy-header-r
 import type { Arrival } from '../../protocols/l4/relay.js';
 import type { StreamDestination } from '../../protocols/l4/stream-destination.js';
 import type { HostTable } from '../../pipeline/routing/host-table.js';
+import { revocationRefusal } from '../../transport/client-verification.js';
 import { CLIENT_HELLO_LIMIT, readClientHello } from '../../transport/tls/client-hello.js';
 import type { CertificateChoice } from '../../transport/tls/certificate-choice.js';
 import type { HandshakeGate } from '../../transport/tls/handshake-gate.js';
@@ -329,6 +330,7 @@ class TlsGreeting extends Timer implements ConnectionHandler, Evictable {
 
   onSecure(): void {
     const { servers } = this.#services;
+    if (this.#refusesRevoked()) return;
     this.#end();
     if (this.#chosen?.stream) {
       this.#relay(this.#chosen.stream, NOTHING);
@@ -374,6 +376,16 @@ class TlsGreeting extends Timer implements ConnectionHandler, Evictable {
 
   override expire(): void {
     this.#fail('tls-handshake-timeout');
+  }
+
+  /** A client can prolong its handshake until after its revocation, so the current lists apply. */
+  #refusesRevoked(): boolean {
+    if (!this.#chosen?.server.tls?.clientValidation) return false;
+    const runtime = this.#services.runtime(this.#runtime.listener.key) ?? this.#runtime;
+    const validation = tlsServerFor(runtime, this.#serverName)?.server.tls?.clientValidation;
+    const refusal = revocationRefusal(this.#connection, validation);
+    if (refusal !== undefined) this.#fail('tls-handshake-failed', refusal);
+    return refusal !== undefined;
   }
 
   #passThrough(destination: StreamDestination, received: Buffer): void {

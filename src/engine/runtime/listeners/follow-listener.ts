@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 
+import { isSameTrust } from '../../../shared/ir/tls.js';
 import type { DownstreamContext } from '../../pipeline/exchange/downstream/downstream.js';
 import { type Handshake, handshakeOf } from '../../pipeline/exchange/downstream/handshake.js';
 import { type ListenerRuntime, tlsServerFor } from './connection-acceptor.js';
@@ -26,7 +27,7 @@ function followServer(context: DownstreamContext, handshake: Handshake, runtime:
   context.sniServer = found.server.hostname;
   return (
     wanted.clientValidation === handshake.clientValidation &&
-    wanted.clientCa === handshake.clientCa &&
+    isSameTrust(wanted.clientCa, handshake.clientCa) &&
     isDeepStrictEqual(wanted.parameters, handshake.parameters)
   );
 }

@@ -1,9 +1,11 @@
 import { constants, hkdfSync } from 'node:crypto';
 import { DEFAULT_CIPHERS } from 'node:tls';
+import { needsPartialChains } from '../../../shared/formats/tls/certificates.js';
 import type { TlsParameters } from '../../../shared/formats/tls/tls-parameters.js';
 import type { ServerContextOptions } from '../tls/server-context.js';
 import type { OpenSsl } from './library.js';
 import { Certificates } from './pem.js';
+import { PARTIAL_CHAIN } from './trust-store.js';
 
 /** Commands of `SSL_CTX_ctrl`. */
 const SET_MODE = 33;
@@ -13,8 +15,6 @@ const SET_MIN_VERSION = 123;
 const SET_MAX_VERSION = 124;
 
 const NO_AUTO_CHAIN = 0x8;
-/** An intermediate CA in the bundle is a trust anchor (RFC 5280 section 6.1.1). */
-const PARTIAL_CHAIN = 0x80000;
 /** Releases the buffers of idle connections. */
 const RELEASE_BUFFERS = 0x10;
 const NO_CERTIFICATE_COMPRESSION = (1n << 33n) | (1n << 34n);
@@ -105,12 +105,12 @@ export class HandshakeSettings {
     const openssl = this.#openssl;
     const { c } = openssl;
     const store = c.SSL_CTX_get_cert_store(this.#context);
-    openssl.check(c.X509_STORE_set_flags(store, PARTIAL_CHAIN), 'authorities');
     // Both calls take their own references.
     for (const certificate of new Certificates(openssl, authorities).pointers)
       openssl.check(
         c.X509_STORE_add_cert(store, certificate) && c.SSL_CTX_add_client_CA(this.#context, certificate),
         'certificate',
       );
+    if (needsPartialChains(authorities)) c.X509_STORE_set_flags(store, PARTIAL_CHAIN);
   }
 }

@@ -6,6 +6,7 @@ import {
   type SecureContextOptions,
 } from 'node:tls';
 
+import { needsPartialChains } from '../../../shared/formats/tls/certificates.js';
 import type { TlsParameters } from '../../../shared/formats/tls/tls-parameters.js';
 import {
   type KeyPair,
@@ -114,7 +115,7 @@ function createServerContext(options: ServerContextOptions): SecureContext {
     ...COMMON,
     cert: keyPairs.map(({ chain }) => chain),
     key: keyPairs.map(({ privateKey }) => privateKey),
-    ...(clientCa === undefined ? {} : { ca: clientCa, allowPartialTrustChain: true }),
+    ...(clientCa === undefined ? {} : { ca: clientCa, allowPartialTrustChain: needsPartialChains(clientCa) }),
     ticketKeys,
     sessionIdContext: sessionIdContext(options),
     honorCipherOrder: true,
@@ -130,8 +131,7 @@ export function createClientContext({ ca, keyPair, parameters }: ClientContextOp
     ...COMMON,
     ...parameters,
     ca: ca ?? [...systemAuthorities()],
-    // An intermediate CA in a configured bundle is a trust anchor (RFC 5280 section 6.1.1).
-    allowPartialTrustChain: ca !== undefined,
+    allowPartialTrustChain: ca !== undefined && needsPartialChains(ca),
     ...(keyPair === undefined ? {} : { cert: keyPair.chain, key: keyPair.privateKey }),
   });
 }

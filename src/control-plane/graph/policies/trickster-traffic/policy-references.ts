@@ -30,6 +30,8 @@ import { findFilter } from '../../references/filter-ref.js';
 import type { NamedEndpoint } from '../../references/named-endpoint.js';
 import { isPermitted } from '../../references/reference-grant.js';
 import type { BackendTarget } from '../../references/resolved-backend.js';
+import { findRevocations } from '../../references/revocations.js';
+import type { ClientTrust } from '../../../../shared/ir/tls.js';
 import type { ProblemId } from '../../../../shared/causes/object-problems.js';
 import { unavailableSecret } from '../../references/unavailable-secret.js';
 
@@ -101,6 +103,13 @@ export class PolicyReferences implements References {
     const bundle = readCaBundle({ group: '', kind, key: `${this.namespace}/${name}` }, this.#scope);
     if ('fault' in bundle) throw new Unresolved(atField(field, bundle));
     return bundle.pem;
+  }
+
+  clientTrust(kind: 'Secret' | 'ConfigMap', name: string, field: string): ClientTrust {
+    const caBundle = this.caBundle(kind, name, field);
+    const { lists, problem } = findRevocations(kind, `${this.namespace}/${name}`, this.#scope) ?? {};
+    if (problem !== undefined) throw new Unresolved(atField(field, `ca.crl of ${name} ${problem}`));
+    return { caBundle, ...(lists && { revocations: lists }) };
   }
 
   backend(ref: BackendObjectReference, field: string): BackendTarget {

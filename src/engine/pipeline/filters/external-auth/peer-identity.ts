@@ -1,11 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 
-import {
-  certificatesOf,
-  chainProblem,
-  distinguishedName,
-} from '../../../../shared/formats/tls/verify-chain.js';
-import { BoundedMap } from '../../../../shared/util/collections/bounded-map.js';
+import { distinguishedName } from '../../../../shared/formats/tls/certificates.js';
+import { certificateProblem } from '../../../transport/client-verification.js';
 import { alternativeNamesOf } from '../../../transport/tls/identity.js';
 import type { DownstreamContext } from '../../exchange/downstream/downstream.js';
 
@@ -18,9 +14,8 @@ interface PeerIdentity {
 }
 
 const NOBODY: PeerIdentity = { principal: '', certificate: '' };
-const MAX_INTERMEDIATES = 4;
+const RULES = { intermediates: 4 };
 const identities = new WeakMap<DownstreamContext, PeerIdentity>();
-const bundles = new BoundedMap<readonly X509Certificate[]>(16);
 
 /** Empty unless the CAs of the Gateway vouch for the certificate. It is checked once per connection. */
 export function peerIdentityOf(context: DownstreamContext): PeerIdentity {
@@ -31,20 +26,14 @@ export function peerIdentityOf(context: DownstreamContext): PeerIdentity {
 
 function identify({ clientCertificate, handshake, isClientVerified }: DownstreamContext): PeerIdentity {
   if (!clientCertificate || handshake?.clientCa === undefined) return NOBODY;
-  const { raw, issuers = [] } = clientCertificate;
   // With `AllowInsecureFallback`, the handshake also accepts a certificate that the client has issued itself.
-  if (!isClientVerified && !isIssuedBy(handshake.clientCa, [raw, ...issuers])) return NOBODY;
-  const certificate = new X509Certificate(raw);
+  if (!isClientVerified && certificateProblem(clientCertificate, handshake.clientCa, RULES) !== undefined)
+    return NOBODY;
+  const certificate = new X509Certificate(clientCertificate.raw);
   const names = alternativeNamesOf(certificate.subjectAltName ?? '');
   const name = names.find(({ type }) => type === 'URI') ?? names.find(({ type }) => type === 'DNS');
   return {
     principal: name?.value ?? distinguishedName(certificate.subject),
     certificate: encodeURIComponent(certificate.toString()),
   };
-}
-
-function isIssuedBy(bundle: string, chain: readonly Buffer[]): boolean {
-  const authorities = bundles.get(bundle) ?? certificatesOf(bundle);
-  bundles.set(bundle, authorities);
-  return chainProblem(chain, { authorities, intermediates: MAX_INTERMEDIATES }, Date.now()) === undefined;
 }

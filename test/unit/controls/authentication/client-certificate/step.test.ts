@@ -25,10 +25,8 @@ function authenticator(options: Partial<ClientCertificateOptions> = {}): ClientC
     isRequired: true,
     refusesInvalid: false,
     unverifiedStatus: 403,
-    authorities: [],
     names: [],
     headers: [],
-    now: Date.now,
     ...options,
   });
 }
@@ -116,15 +114,10 @@ describe('certificates of clients', () => {
     const exchange = new FakeExchange({}, { context: unverified });
     const verdictFor = (...cas: TestAuthority[]): boolean =>
       authenticator({
-        authorities: cas.map(({ certificate: pem }) => new X509Certificate(pem)),
+        trust: { caBundle: cas.map(({ certificate: pem }) => pem).join('') },
       }).authenticate(exchange).allowed;
     expect(verdictFor(new TestAuthority('Others'), authority)).to.equal(true);
     expect(verdictFor(new TestAuthority('Clients'))).to.equal(false);
-    const late = authenticator({
-      authorities: [new X509Certificate(authority.certificate)],
-      now: () => Date.parse(certificate.validTo) + 1_000,
-    });
-    expect(late.authenticate(exchange).allowed).to.equal(false);
   });
 
   for (const [what, options, isIn] of [
@@ -140,6 +133,23 @@ describe('certificates of clients', () => {
       expect(authenticator(options).authenticate(exchange).allowed).to.equal(isIn);
     });
   }
+
+  it("have nginx's format in nginx's headers, and for the pattern beside them", () => {
+    const context = shown(new X509Certificate(authority.client('Jürgen').certificate));
+    const verdictOf = (header: string, pattern: string) =>
+      authenticator({
+        headers: [{ part: 'subject', header }],
+        subject: compilePattern(pattern),
+      }).authenticate(new FakeExchange({}, { context }));
+    expect(verdictOf('ssl-client-subject-dn', String.raw`CN=J\\C3\\BCrgen`)).to.deep.include({
+      user: 'CN=Jürgen',
+      identity: ['ssl-client-subject-dn', String.raw`CN=J\C3\BCrgen`],
+    });
+    expect(verdictOf('ssl-client-subject-dn', 'CN=Jürgen').allowed).to.equal(false);
+    expect(verdictOf('x-subject', 'CN=Jürgen')).to.deep.include({
+      identity: ['x-subject', Buffer.from('CN=Jürgen').toString('latin1')],
+    });
+  });
 
   it('that are refused can be sent elsewhere', () => {
     const verdict = authenticator({ refusalUrl: 'https://help.test/' }).authenticate(new FakeExchange());

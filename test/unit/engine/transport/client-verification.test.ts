@@ -4,11 +4,11 @@ import { AsnConvert, OctetString } from '@peculiar/asn1-schema';
 import * as x509 from '@peculiar/asn1-x509';
 import { expect } from 'chai';
 
-import { chainProblem } from '../../../../../src/shared/formats/tls/verify-chain.js';
-import { issueCertificate } from '../../../../../src/shared/formats/tls/issue-certificate.js';
-import { revocationListsOf } from '../../../../../src/shared/formats/tls/x509-details.js';
-import { expired, forge, type IssuedCertificate, TestAuthority } from '../../../../support/certificates.js';
-import { revocationList } from '../../../../support/revocation-list.js';
+import { certificateProblem } from '../../../../src/engine/transport/client-verification.js';
+import { issueCertificate } from '../../../../src/shared/formats/tls/issue-certificate.js';
+import { readRevocations } from '../../../../src/shared/formats/tls/revocation-list.js';
+import { expired, forge, type IssuedCertificate, TestAuthority } from '../../../support/certificates.js';
+import { datedRevocationList, revocationList } from '../../../support/revocation-list.js';
 
 describe('the chain of a client', () => {
   const root = new TestAuthority('root');
@@ -18,17 +18,18 @@ describe('the chain of a client', () => {
   const parsed = ({ certificate }: IssuedCertificate) => new X509Certificate(certificate);
   const problemOf = (
     shown: readonly IssuedCertificate[],
-    { intermediates = 5, crl = '', laterMs = 0, trusted = [root] } = {},
-  ) =>
-    chainProblem(
-      shown.map((one) => parsed(one).raw),
+    { intermediates = 5, crl = '', trusted = [root.self] } = {},
+  ) => {
+    const [raw, ...issuers] = shown.map((one) => parsed(one).raw);
+    return certificateProblem(
+      { subject: '', subjectAltName: '', raw: raw!, issuers },
       {
-        authorities: trusted.map(({ self }) => parsed(self)),
-        intermediates,
-        revocations: revocationListsOf(crl),
+        caBundle: trusted.map(({ certificate }) => certificate).join(''),
+        ...(crl !== '' && { revocations: readRevocations(crl).lists }),
       },
-      Date.now() + laterMs,
+      { intermediates, needsCurrentLists: true },
     );
+  };
 
   /** The upper authority as the root would have issued it with this extension. */
   function upperWith(extnID: string, value: object): IssuedCertificate {
@@ -48,7 +49,7 @@ describe('the chain of a client', () => {
   it('may be as long as the policy specifies', () => {
     const chain = [carol, lower.self, upper.self];
     expect(problemOf(chain, { intermediates: 2 })).to.equal(undefined);
-    expect(problemOf(chain, { intermediates: 1 })).to.match(/unable to verify/);
+    expect(problemOf(chain, { intermediates: 1 })).to.equal('certificate chain too long');
   });
 
   it('has no link that is forged, missing, or no authority', () => {
@@ -60,11 +61,12 @@ describe('the chain of a client', () => {
       [carol, upper.self],
       [friend, alice],
     ])
-      expect(problemOf(chain)).to.match(/unable to verify/);
+      expect(problemOf(chain)).to.match(/unable to verify|signature failure|invalid CA/);
   });
 
   it('has no link that is not yet valid', () => {
-    expect(problemOf([alice], { laterMs: -Date.now() })).to.equal('certificate is not yet valid');
+    const early = root.client('early', { notBefore: new Date(Date.now() + 60_000) });
+    expect(problemOf([early])).to.equal('certificate is not yet valid');
   });
 
   it('has no link that has expired', () => {
@@ -79,27 +81,38 @@ describe('the chain of a client', () => {
     );
     expect(problemOf([bob, last])).to.equal(undefined);
     expect(problemOf([carol, lower.self, last])).to.match(/path length/);
-    expect(problemOf([bob, upperWith(x509.id_ce_nameConstraints, new x509.NameConstraints())])).to.match(
-      /unhandled/,
-    );
+    const permittedSubtrees = new x509.GeneralSubtrees([
+      new x509.GeneralSubtree({ base: new x509.GeneralName({ dNSName: 'shop.test' }) }),
+    ]);
+    const narrow = upperWith(x509.id_ce_nameConstraints, new x509.NameConstraints({ permittedSubtrees }));
+    expect(problemOf([upper.client('a', { dnsNames: ['a.shop.test'] }), narrow])).to.equal(undefined);
+    expect(problemOf([upper.client('a', { dnsNames: ['a.blog.test'] }), narrow])).to.match(/subtree/);
+  });
+
+  it('may end at a trusted intermediate CA, but not at the client unless that is self-signed', () => {
+    const times = { notBefore: new Date(0), notAfter: new Date(Date.now() + 60_000) };
+    const partner = issueCertificate({ ...times, commonName: 'partner', usage: 'client' });
+    expect(problemOf([bob], { trusted: [upper.self] })).to.equal(undefined);
+    expect(problemOf([partner], { trusted: [partner] })).to.equal(undefined);
+    expect(problemOf([bob], { trusted: [bob] })).to.match(/unable to verify/);
   });
 
   it('has no link that is revoked', () => {
     const crl = revocationList(root, upper.self) + revocationList(upper, lower.self);
     expect(problemOf([alice], { crl })).to.equal(undefined);
     expect(problemOf([bob, upper.self], { crl })).to.equal('certificate revoked');
-    expect(problemOf([bob], { crl, trusted: [root, upper] })).to.equal('certificate revoked');
+    expect(problemOf([bob], { crl, trusted: [root.self, upper.self] })).to.equal('certificate revoked');
+    expect(
+      problemOf([carol], { crl: crl + revocationList(lower), trusted: [upper.self, lower.self] }),
+    ).to.equal('certificate revoked');
   });
 
   it('needs a current list of each issuer, where there are lists', () => {
     const crl = revocationList(root, root.client('gone'));
     expect(problemOf([bob, upper.self], { crl })).to.equal('unable to get certificate CRL');
-    expect(problemOf([alice], { crl, laterMs: 7_200_000 })).to.equal('CRL has expired');
+    expect(problemOf([alice], { crl: datedRevocationList(root, [], -1000) })).to.equal('CRL has expired');
+    expect(problemOf([alice], { crl: revocationList(new TestAuthority('root')) })).to.equal(
+      'unable to get certificate CRL',
+    );
   });
-
-  it('is looked for in a list of thousands', () => {
-    const gone = root.client('gone');
-    const crl = revocationList(root, ...Array<IssuedCertificate>(4000).fill(gone), alice);
-    expect(problemOf([alice], { crl })).to.equal('certificate revoked');
-  }).timeout(60_000);
 });

@@ -1,0 +1,99 @@
+/**
+ * Verifies client certificates after the handshake, on every transport. OpenSSL decides whether a chain is valid.
+ * Revocation is checked here, because OpenSSL would read every list in every worker, and refuses all clients of a CA
+ * whose list is missing or has expired.
+ */
+import { X509Certificate } from 'node:crypto';
+
+import { certificatesOf } from '../../shared/formats/tls/certificates.js';
+import { covers, listsOf, type RevocationList, revokes } from '../../shared/formats/tls/revocation-list.js';
+import type { ClientTrust } from '../../shared/ir/tls.js';
+import { WeakCache } from '../../shared/util/collections/weak-cache.js';
+import { TrustStore } from './openssl/trust-store.js';
+import type { PeerCertificate } from './transport.js';
+
+interface VerificationRules {
+  /** The maximum number of intermediate certificates that are not in the CA bundle. */
+  readonly intermediates: number;
+  /** The issuer of each certificate that is not in the CA bundle must have a current revocation list. */
+  readonly needsCurrentLists?: boolean;
+}
+
+interface Authorities {
+  readonly store: TrustStore;
+  readonly certificates: readonly X509Certificate[];
+}
+
+const byBundle = new WeakCache<Authorities>();
+const byTrust = new WeakMap<ClientTrust, Authorities>();
+
+/** Parses each CA bundle once. Throws if it is invalid. */
+export function authoritiesOf(trust: ClientTrust): Authorities {
+  const authorities =
+    byTrust.get(trust) ??
+    byBundle.get(trust.caBundle, (pem) => ({
+      store: new TrustStore(pem),
+      certificates: certificatesOf(pem),
+    }));
+  byTrust.set(trust, authorities);
+  return authorities;
+}
+
+/** Returns why a certificate is refused, in the words of OpenSSL, or undefined if it is valid. */
+export function certificateProblem(
+  peer: PeerCertificate,
+  trust: ClientTrust,
+  rules: VerificationRules,
+): string | undefined {
+  const verified = authoritiesOf(trust).store.verify(peer);
+  if (typeof verified === 'string') return verified;
+  const { chain, untrusted } = verified;
+  if (untrusted - 1 > rules.intermediates) return 'certificate chain too long';
+  // A partial chain may consist of the client's certificate alone. nginx trusts only a self-signed one.
+  const single = chain.length === 1 && new X509Certificate(peer.raw);
+  if (single && single.issuer !== single.subject) return 'unable to verify the first certificate';
+  return revocationProblem(chain, trust, rules.needsCurrentLists ? Math.max(untrusted, 1) : 0);
+}
+
+/** Returns why the lists of a Gateway refuse a client whose certificate the handshake has verified. */
+export function revocationRefusal(
+  connection: { peerCertificate(): PeerCertificate | undefined },
+  validation: (ClientTrust & { readonly mode: string }) | undefined,
+): string | undefined {
+  const peer = validation?.mode === 'require' && validation.revocations && connection.peerCertificate();
+  if (!peer) return undefined;
+  // Node does not tell which chain it has verified, and the client could send a second one as a decoy.
+  const verified = authoritiesOf(validation).store.verify(peer);
+  return typeof verified === 'string' ? verified : revocationProblem(verified.chain, validation, 0);
+}
+
+/** The first `needingLists` certificates of the chain must be covered by a current list. */
+function revocationProblem(
+  chain: readonly Buffer[],
+  trust: ClientTrust,
+  needingLists: number,
+): string | undefined {
+  const { revocations } = trust;
+  if (!revocations) return undefined;
+  const path = chain.map((der) => new X509Certificate(der));
+  // The loop also visits what it appends: a partial chain may end below other CAs of the bundle.
+  for (const [index, certificate] of path.entries()) {
+    const issuer =
+      path[index + 1] ?? authoritiesOf(trust).certificates.find((one) => certificate.checkIssued(one));
+    const lists = listsOf(issuer ?? certificate, issuer || path.length === 1 ? revocations : []);
+    if (lists.some((list) => revokes(list, certificate))) return 'certificate revoked';
+    const problem = index < needingLists ? coverageProblem(certificate, lists) : undefined;
+    if (problem !== undefined) return problem;
+    if (issuer && !path.some(({ raw }) => raw.equals(issuer.raw))) path.push(issuer);
+  }
+  return undefined;
+}
+
+function coverageProblem(certificate: X509Certificate, lists: readonly RevocationList[]): string | undefined {
+  const now = Date.now();
+  const covering = lists.filter((list) => covers(list, certificate));
+  if (covering.length === 0) return 'unable to get certificate CRL';
+  const unexpired = covering.filter(({ nextUpdateMs }) => now <= nextUpdateMs);
+  if (unexpired.length === 0) return 'CRL has expired';
+  return unexpired.some(({ thisUpdateMs }) => thisUpdateMs <= now) ? undefined : 'CRL is not yet valid';
+}

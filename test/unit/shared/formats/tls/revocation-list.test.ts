@@ -1,0 +1,92 @@
+import { X509Certificate } from 'node:crypto';
+
+import { expect } from 'chai';
+import fc from 'fast-check';
+
+import {
+  covers,
+  listsOf,
+  readRevocations,
+  revokes,
+} from '../../../../../src/shared/formats/tls/revocation-list.js';
+import { TestAuthority } from '../../../../support/certificates.js';
+import { revocationList } from '../../../../support/revocation-list.js';
+
+const toPem = (der: Uint8Array): string =>
+  `-----BEGIN X509 CRL-----\n${Buffer.from(der).toString('base64')}\n-----END X509 CRL-----\n`;
+
+function element(tag: number, ...parts: readonly Buffer[]): Buffer {
+  const content = Buffer.concat(parts);
+  const head = Buffer.from([tag, 0x84, 0, 0, 0, 0]);
+  head.writeUInt32BE(content.length, 2);
+  return Buffer.concat([head, content]);
+}
+
+/** A list without a valid signature, with the same entry many times. */
+function listOfLength(entries: number): string {
+  const time = element(0x17, Buffer.from('250101000000Z'));
+  const entry = element(0x30, element(0x02, Buffer.from([1])), time);
+  const empty = element(0x30);
+  const signed = element(
+    0x30,
+    empty,
+    empty,
+    time,
+    element(0x30, Buffer.alloc(entry.length * entries, entry)),
+  );
+  return toPem(element(0x30, signed, empty, element(0x03)));
+}
+
+describe('a revocation list', () => {
+  const authority = new TestAuthority();
+  const clients = Array.from({ length: 12 }, (_, index) => authority.client(String(index)));
+  const parsed = clients.map(({ certificate }) => new X509Certificate(certificate));
+  const issuer = new X509Certificate(authority.certificate);
+
+  it('revokes exactly the certificates that it has', () => {
+    fc.assert(
+      fc.property(fc.shuffledSubarray(clients), (revoked) => {
+        const [list] = listsOf(issuer, readRevocations(revocationList(authority, ...revoked)).lists);
+        expect(parsed.map((one) => revokes(list!, one))).to.deep.equal(
+          clients.map((one) => revoked.includes(one)),
+        );
+      }),
+      { numRuns: 20 },
+    );
+  });
+
+  it('does not count once a signed byte is damaged', () => {
+    const der = Buffer.from(readRevocations(revocationList(authority, ...clients)).lists[0]!.der);
+    fc.assert(
+      fc.property(
+        fc.integer({ min: 4, max: der.length - 100 }),
+        fc.integer({ min: 1, max: 255 }),
+        (at, bits) => {
+          const { lists } = readRevocations(
+            toPem(der.map((byte, index) => (index === at ? byte ^ bits : byte))),
+          );
+          expect(listsOf(issuer, lists).filter((list) => covers(list, parsed[0]!))).to.deep.equal([]);
+        },
+      ),
+    );
+  });
+
+  it('is read once for equal texts', () => {
+    const text = revocationList(authority);
+    expect(readRevocations(text)).to.equal(readRevocations(Buffer.from(text).toString()));
+  });
+
+  it('is read beside a damaged one, which is reported', () => {
+    const good = revocationList(authority);
+    const { lists, problem } = readRevocations(
+      `${good.slice(0, 90)}\n\uFEFF${good.replaceAll('\n', '\r\n')}`,
+    );
+    expect([lists.length, problem]).to.deep.equal([1, 'is not a PEM-encoded CRL']);
+  });
+
+  it('may have 250,000 entries, together with the others of its file [extended]', () => {
+    const { lists, problem } = readRevocations(listOfLength(250_000) + listOfLength(1));
+    expect(lists.map(({ entries }) => entries)).to.deep.equal([250_000]);
+    expect(problem).to.match(/^has more than 250,000 entries/);
+  });
+});
