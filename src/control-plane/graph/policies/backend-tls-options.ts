@@ -2,6 +2,7 @@ import { aboutField, atField, type Message } from '../../../shared/causes/proble
 import type { Secret } from '../../apis/core/index.js';
 import type { BackendTlsPolicy } from '../../apis/gateway/backend-tls-policy.js';
 import { GATEWAY_GROUP } from '../../apis/groups.js';
+import { isImplied } from '../../apis/ingress/implied-names.js';
 import type { Scope } from '../context.js';
 import { resolveCertificates } from '../references/certificate.js';
 import type { CertificateNode } from '../references/certificate-node.js';
@@ -25,7 +26,7 @@ interface BackendTlsOptions extends HandshakeSettings {
 }
 
 export function readTlsOptions(
-  { metadata: { namespace }, spec: { options = {} } }: BackendTlsPolicy,
+  { metadata, spec: { options = {} } }: BackendTlsPolicy,
   scope: Scope,
 ): BackendTlsOptions {
   const {
@@ -42,8 +43,10 @@ export function readTlsOptions(
   return {
     ...parameters,
     ...(unverified === 'true' && { isUnverified: true }),
+    // Only the annotations of ingress-nginx imply a policy.
+    ...(isImplied(metadata) && unverified !== 'true' && { matchesCommonName: true }),
     ...(httpsOnly === 'true' && { isForHttpsOnly: true }),
-    ...(name !== undefined && readCertificate(namespace, name, scope)),
+    ...(name !== undefined && readCertificate(metadata.namespace, name, scope)),
   };
 }
 

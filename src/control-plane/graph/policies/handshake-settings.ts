@@ -2,6 +2,7 @@ import type { TlsParameters } from '../../../shared/formats/tls/tls-parameters.j
 
 export interface HandshakeSettings {
   readonly isUnverified?: boolean;
+  readonly matchesCommonName?: boolean;
   readonly isForHttpsOnly?: boolean;
   readonly parameters?: TlsParameters;
 }

@@ -26,6 +26,14 @@ const UNBUFFERED: Finding = {
   isOfMigration: true,
 };
 
+const NO_COMMON_NAME: Finding = {
+  what: `${PREFIX}proxy-ssl-verify`,
+  message:
+    "becomes a BackendTLSPolicy, for which a common name does not count: check that the backend's certificate has its name as a subjectAltName",
+  effect: 'none',
+  isOfMigration: true,
+};
+
 /** The converted limit has other numbers than its annotation, which would look like a mistake without an explanation. */
 function explainRateLimits({ ingress, features }: ServedIngress): readonly Finding[] {
   return RATES.flatMap(([annotation, unit, unitMs]) => {
@@ -65,6 +73,7 @@ export function assessIngress(
     ...withoutCertificate.map((what): Finding => ({ what, message: NO_DEFAULT, effect: 'different' })),
     ...assessCors(features),
     ...(features.buffersRequests === true ? [UNBUFFERED] : []),
+    ...(features.backendTls?.isVerified === true ? [NO_COMMON_NAME] : []),
     ...assessServerSnippets(served),
     ...explainRateLimits(served),
     ...secretCopiesOf(served).map(({ name, original }): Finding => ({

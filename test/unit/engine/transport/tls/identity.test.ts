@@ -32,7 +32,28 @@ describe('createIdentityCheck', () => {
     subjectAltNames,
   });
 
+  const nameless = certificate([]);
+  const asInNginx = (value: string): ExpectedIdentity => ({ ...host(value), matchesCommonName: true });
+
+  it('says that a common name does not count', () => {
+    expect(createIdentityCheck(host('common.test'))(nameless)).to.include('a common name does not count');
+    expect(createIdentityCheck(host('c.test'))(nameless)).to.equal('the certificate is not valid for c.test');
+  });
+
   const cases = [
+    {
+      name: 'only a common name, as in nginx',
+      shown: nameless,
+      expected: asInNginx('common.test'),
+      good: true,
+    },
+    { name: 'another common name, as in nginx', shown: nameless, expected: asInNginx('c.test'), good: false },
+    {
+      name: 'a common name beside DNS names, as in nginx',
+      shown: plain,
+      expected: asInNginx('common.test'),
+      good: false,
+    },
     { name: 'an exact name', shown: plain, expected: host('a.test'), good: true },
     { name: 'a name in upper case', shown: plain, expected: host('A.TEST'), good: true },
     { name: 'a wildcard', shown: plain, expected: host('x.b.test'), good: true },
