@@ -67,8 +67,9 @@ include $(filter-out $(MAKEFILE_LIST),$(wildcard mk/*.mk))
 ##@ Other programs
 
 .PHONY: test-nginx
-test-nginx: install ## compare snippets and the manual's server block with nginx (Debian: nginx, libnginx-mod-http-headers-more-filter)
+test-nginx: build ## compare snippets, certificates and the manual's server block with nginx (Debian: openssl, nginx, libnginx-mod-http-headers-more-filter)
 	@$(RUN_TYPESCRIPT) test/nginx/compare.ts
+	@$(RUN_TYPESCRIPT) test/nginx/compare-certificates.ts
 
 .PHONY: test-waf
 test-waf: install ## compare the firewall with nginx (Debian: nginx, libnginx-mod-http-modsecurity, modsecurity-crs)
