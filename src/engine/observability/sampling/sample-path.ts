@@ -22,28 +22,29 @@ export type Samples = Map<string, PathSample>;
 /** Observes the backend's response before the cache does. When the exchange ends, adds it to the current `samples`. */
 export function samplePath(exchange: Exchange, seed: number, samples: () => Samples | undefined): void {
   const sample = requestSampleOf(exchange, seed);
-  const [method, isFile] = [exchange.originalMethod, sample.kind !== 'other'];
-  const url = `${sample.route} ${sample.host}${sample.path} ${isFile ? hashText(exchange.originalPath, seed) : ''}`;
-  let [status, coding, etag, checksum] = [0, '', '', seed];
+  const isFile = sample.kind !== 'other';
+  const url = isFile ? hashText(exchange.originalPath, seed) : 0;
+  let response = { status: 0, coding: '', etag: '', checksum: seed };
   exchange.observeResponse = (chunk, head) => {
     if (head) {
-      [status, coding, checksum] = [head.status, head.fields.get('content-encoding') ?? '', seed];
+      const coding = head.fields.get('content-encoding') ?? '';
       // A compressed body can contain a time or random padding, so its `ETag` is compared instead.
-      etag = coding && (head.fields.get('etag') ?? '');
+      const etag = coding && (head.fields.get('etag') ?? '');
+      response = { status: head.status, coding, etag, checksum: seed };
       Object.assign(sample, { requests: Number(!sample.header), problem: problemOf(head) });
     }
-    if (!isFile || status !== 200 || method !== 'GET') return;
-    checksum = crc32(chunk.view(), checksum);
-    if (chunk.last) sample.digest = etag ? crc32(etag) : checksum;
+    if (!isFile || response.status !== 200 || exchange.originalMethod !== 'GET') return;
+    response.checksum = crc32(chunk.view(), response.checksum);
+    if (chunk.last) sample.digest = response.etag ? crc32(response.etag) : response.checksum;
   };
   exchange.atEnd(() => {
-    // A cache hit has no status from the backend.
-    status ||= exchange.status;
+    const status = response.status || exchange.status; // A cache hit has no status from the backend.
     if (status === 404 && isFile) Object.assign(sample, { requests: 0, client: undefined });
     else if ([401, 403].includes(status)) sample.problem = 'was denied';
-    else if (status < 200 || status >= 400 || method === 'OPTIONS') return;
+    else if (status < 200 || status >= 400 || exchange.originalMethod === 'OPTIONS') return;
     else if (status >= 300 && status !== 304) sample.problem = 'was redirected';
-    samples()?.set(`${url} ${coding}`, mergeSamples(samples()?.get(`${url} ${coding}`), sample));
+    const key = [sample.route, sample.host, sample.path, url, response.coding].join(' ');
+    samples()?.set(key, mergeSamples(samples()?.get(key), sample));
   });
 }
 
@@ -72,11 +73,11 @@ function kindOf(method: string, path: string): PathSample['kind'] {
 
 /** The request header that would prevent storing under the recipe, which removes all cookies. */
 function personalHeaderOf(exchange: Exchange): string | undefined {
-  const { policy, constantHeaders = constantHeadersOf(exchange.rule?.source?.filters) } =
-    exchange.backend ?? {};
+  const { policy, constantHeaders } = exchange.backend ?? {};
+  const constants = constantHeaders ?? constantHeadersOf(exchange.rule?.source?.filters);
   const keyHeaders = [...(policy?.keyHeaders ?? []), 'cookie'];
   const settings = { ...policy, keyHeaders, keyAuthenticated: 'shared', storesOnlyAnonymous: true } as const;
-  return new Requester(exchange, new RequesterRules(settings, constantHeaders)).barredBy;
+  return new Requester(exchange, new RequesterRules(settings, constants)).barredBy;
 }
 
 function problemOf({ status, fields }: ResponseHead): string | undefined {
