@@ -130,8 +130,12 @@ export function suffixOf(settings: ir.BackendSettings): string {
   return `~${fnv1a(JSON.stringify(settings)).toString(36)}`;
 }
 
-/** Splits a key such as `header:X-User` into its parts. Invalid keys were rejected earlier. */
+/**
+ * Splits a key such as `header:X-User` into its parts. Invalid keys were rejected earlier. Only `upstream-hash-by` yields
+ * `path`, or several keys with commas between them.
+ */
 export function toRequestKey(text: string): ir.RequestKey {
+  if (text.includes(',')) return { source: 'joined', parts: text.split(',').map(toRequestKey) };
   const [source = '', ...rest] = text.split(':');
   const name = rest.join(':');
   switch (source) {
@@ -140,7 +144,7 @@ export function toRequestKey(text: string): ir.RequestKey {
     case 'query':
       return { source, name };
     default:
-      return { source: source === 'host' || source === 'uri' ? source : 'client-ip' };
+      return { source: source === 'host' || source === 'uri' || source === 'path' ? source : 'client-ip' };
   }
 }
 

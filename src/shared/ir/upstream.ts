@@ -131,7 +131,8 @@ export interface Balancing {
  * is used.
  */
 export type RequestKey =
-  | { readonly source: 'client-ip' | 'host' | 'uri' }
+  | { readonly source: 'client-ip' | 'host' | 'uri' | 'path' }
+  | { readonly source: 'joined'; readonly parts: readonly RequestKey[] }
   | { readonly source: 'header' | 'cookie' | 'query'; readonly name: string };
 
 /** Sends the same probe to every endpoint periodically. */

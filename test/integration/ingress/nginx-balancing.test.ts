@@ -18,6 +18,8 @@ describe('load balancing annotations of ingress-nginx', function () {
   const byUri = hashed('by-uri', '"${request_uri}-text"');
   const byHeader = hashed('by-header', '$host$http_x_user');
   const byAddress = hashed('by-address', '$binary_remote_addr');
+  const byRoom = hashed('by-room', '$http_x_tenant$arg_room');
+  const byEither = hashed('by-either', '$uri$cookie_id$arg_id$msec');
   const byNothing = hashed('by-nothing', '$msec');
   const ewma = fixture.ingress('ewma', 'load-balance: ewma', {
     service: fixture.service(
@@ -49,6 +51,22 @@ describe('load balancing annotations of ingress-nginx', function () {
       await responsesOf((index) => byHeader.sendRequest('/', { headers: { 'x-user': String(index) } })),
     ).to.equal(3);
     expect(await responsesOf((index) => byAddress.sendRequest(`/${String(index)}`))).to.equal(1);
+  });
+
+  it('hash on all variables together', async () => {
+    const inRoom = (tenant: unknown, room: unknown) =>
+      byRoom.sendRequest(`/?room=${String(room)}`, { headers: { 'x-tenant': String(tenant) } });
+    expect(await responsesOf((index) => inRoom('a', index))).to.equal(3);
+    expect(await responsesOf((index) => inRoom(index, 'a'))).to.equal(3);
+    expect(await responsesOf(() => inRoom('a', 'b'))).to.equal(1);
+    expect(byRoom.problems()).to.deep.equal([]);
+    // A missing value is empty, and `$uri` has no query.
+    const withId = (index: number) =>
+      index % 2 === 0
+        ? byEither.sendRequest(`/?id=7&page=${index}`)
+        : byEither.sendRequest('/', { headers: { cookie: 'id=7' } });
+    expect(await responsesOf(withId)).to.equal(1);
+    expect(byEither.problems()).to.match(/"\$msec" is not one of/);
   });
 
   it('report an unsupported variable in upstream-hash-by', async () => {

@@ -1,7 +1,9 @@
+import type { Ingress } from '../../../apis/ingress/ingress.js';
 import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
 import type { AnnotationReader } from '../annotation-reader.js';
+import type { ReadingContext } from '../dialect.js';
 import type { IngressFeatures } from '../ingress-features.js';
-import { requestKeyOf, variablesIn } from './request-variables.js';
+import { requestKeyOf, ROUTE_VARIABLE, variablesIn } from './request-variables.js';
 
 type SessionCookie = NonNullable<NonNullable<TricksterTrafficPolicy['spec']['backends']>['sessionCookie']>;
 
@@ -67,9 +69,15 @@ type Balancing = NonNullable<NonNullable<TricksterTrafficPolicy['spec']['backend
  * // in:  upstream-hash-by: $request_uri
  * // out: traffic.backends.balancing: { algorithm: 'hrw', key: 'uri' }
  */
-export function readBalancing(annotations: AnnotationReader): IngressFeatures {
+export function readBalancing(
+  annotations: AnnotationReader,
+  _ingress: Ingress,
+  { settings }: ReadingContext,
+): IngressFeatures {
   const algorithm = annotations.oneOf('load-balance', ['round_robin', 'ewma']);
-  const balancing = readHash(annotations) ?? (algorithm === 'ewma' ? { algorithm: 'lt' } : undefined);
+  const balancing =
+    readHash(annotations, settings.isConverting === true) ??
+    (algorithm === 'ewma' ? { algorithm: 'lt' } : undefined);
   const isService = annotations.flag('service-upstream') ?? false;
   if (!balancing && !isService) return {};
   return {
@@ -79,27 +87,36 @@ export function readBalancing(annotations: AnnotationReader): IngressFeatures {
   };
 }
 
-function readHash(annotations: AnnotationReader): Balancing | undefined {
+function readHash(annotations: AnnotationReader, isConverting: boolean): Balancing | undefined {
   const isSubset = annotations.flag('upstream-hash-by-subset') === true;
   const subsetSize = annotations.integer('upstream-hash-by-subset-size', { min: 1, max: 100 }) ?? 3;
   const text = annotations.text('upstream-hash-by');
   if (text === undefined) return undefined;
-  const key = toRequestKey(text);
-  if (key !== undefined) return { algorithm: 'hrw', key, ...(isSubset && { subsetSize }) };
-  annotations.unsupported(
-    'upstream-hash-by',
-    `"${text}" is not one of $remote_addr, $host, $request_uri, $http_NAME, $cookie_NAME and $arg_NAME`,
-  );
-  return undefined;
+  const variables = variablesIn(text.replace(ROUTE_VARIABLE, ''));
+  const keys = variables.flatMap((variable) => hashKeyOf(variable, variables.length) ?? []);
+  const ignored = variables.filter((variable) => hashKeyOf(variable, 1) === undefined);
+  if (keys.length === 0 || ignored.length > 0)
+    annotations.unsupported(
+      'upstream-hash-by',
+      `"${keys.length === 0 ? text : `$${ignored.join(', $')}`}" is not one of $remote_addr, $host, $request_uri, $http_NAME, $cookie_NAME and $arg_NAME`,
+    );
+  if (keys.length === 0) return undefined;
+  const key = isConverting && keys.length > 1 ? singleKeyOf(keys, annotations) : keys.join();
+  return { algorithm: 'hrw', key, ...(isSubset && { subsetSize }) };
 }
 
-/**
- * Picks one variable as the hash key: the first supported one, preferring any other to the host. Requests
- * that agree on all variables also agree on this one, so they still reach the same endpoint.
- */
-function toRequestKey(text: string): string | undefined {
-  const keys = variablesIn(text).flatMap((variable) =>
-    /^(request_)?uri$/.test(variable) ? 'uri' : (requestKeyOf(variable) ?? []),
+/** Beside other variables, `$uri` must leave out the query, or the parameters that they do not name would count too. */
+function hashKeyOf(variable: string, variables: number): string | undefined {
+  if (variable === 'uri' && variables > 1) return 'path';
+  return /^(request_)?uri$/.test(variable) ? 'uri' : requestKeyOf(variable);
+}
+
+/** Only an implied policy can have several keys. Requests that agree on all of them also agree on one. */
+function singleKeyOf(keys: readonly string[], annotations: AnnotationReader): string {
+  const key = (keys.find((one) => one !== 'host') ?? 'host').replace(/^path$/, 'uri');
+  annotations.unsupported(
+    'upstream-hash-by',
+    `has several variables, but a policy has one key, so only ${key} is hashed`,
   );
-  return keys.find((key) => key !== 'host') ?? keys[0];
+  return key;
 }
