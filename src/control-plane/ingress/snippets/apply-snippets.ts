@@ -97,7 +97,7 @@ function toSnippets(
   servers: readonly ServerSnippet[],
 ): Snippets {
   const isExport = ({ name }: Directive): boolean => name === 'auth_request_set';
-  const location = directivesOf(parts, 'location').filter((one) => !isPolicyDirective(one));
+  const location = locationDirectives(parts, servers).filter((one) => !isPolicyDirective(one));
   const auth = [...directivesOf(parts, 'auth'), ...location.filter(isExport)];
   const text = printDirectives([...location, ...auth]);
   const sources = servers.map(({ source }) => source);
@@ -117,6 +117,29 @@ function toSnippets(
     location: [...name, ...location.filter((one) => authenticates || !isExport(one))],
     auth,
   };
+}
+
+const hidesHeader = ({ name }: Directive): boolean =>
+  name === 'proxy_hide_header' || name === 'grpc_hide_header';
+
+/**
+ * A location with a `proxy_hide_header` inherits none from its server. The headers that ingress-nginx hides everywhere
+ * must not have that effect, so they are cleared instead, before any directive can set them.
+ */
+function locationDirectives(
+  parts: readonly SnippetPart[],
+  servers: readonly ServerSnippet[],
+): readonly Directive[] {
+  const all = directivesOf(parts, 'location');
+  if (!servers.some(({ source }) => source.directives.some(hidesHeader))) return all;
+  const defaults = parts.filter(
+    ({ origin }) => origin.annotation === '' || origin.annotation === 'hide-headers',
+  );
+  const hidden = directivesOf(defaults, 'location').filter(hidesHeader);
+  return [
+    ...hidden.map(({ words }) => toDirective('more_clear_headers', ...words)),
+    ...all.filter((one) => !hidden.includes(one)),
+  ];
 }
 
 /** The definitions of the variables that the snippets use, directly or through another definition. */
