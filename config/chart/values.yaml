@@ -156,6 +156,8 @@ metrics:
   podMonitor:
     create: false
     labels: {}
+    # For nginx_metrics, the same as in the ServiceMonitor of ingress-nginx (docs/reference/ingress-nginx-metrics.md).
+    honorLabels: false
   # Alert rules. Needs the Prometheus Operator.
   prometheusRule:
     create: false

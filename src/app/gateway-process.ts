@@ -24,6 +24,7 @@ import { DemoOrigin } from './demo-origin.js';
 import { failingBackendEvents } from '../control-plane/status/failing-backends.js';
 import { openManagementPort, openMetricsPort } from './management-port.js';
 import { createMemoryCheck, type MemoryCheck } from './memory-check.js';
+import { NginxMetrics } from './nginx-metrics/nginx-metrics.js';
 import { engineModule } from './modules/engine-module.js';
 import { createLibraries } from './translation/libraries.js';
 import type { OptionsState } from '../options/options-file.js';
@@ -124,6 +125,7 @@ export class GatewayProcess {
   readonly #onApplied: (outcome: PassOutcome) => void;
   readonly #endpoints: Pick<ManagementServer, 'close'>[] = [];
   #origin: DemoOrigin | undefined;
+  #nginx: NginxMetrics | undefined;
   #outcome: PassOutcome | undefined;
   #problems: readonly Problem[] = [];
   #gaps: readonly SourceGap[] = [];
@@ -298,6 +300,7 @@ export class GatewayProcess {
     this.#options$.complete();
     this.#firewallCheck.close();
     this.#purges.stop();
+    this.#nginx?.close();
     await Promise.all([this.#environment.writers.stop(), acmeStopped]);
     await this.#environment.close();
     await this.#origin?.close();
@@ -307,7 +310,7 @@ export class GatewayProcess {
   }
 
   async #openEndpoints(): Promise<void> {
-    const { management, metrics } = this.#options$.value;
+    const { management, metrics, kubernetes } = this.#options$.value;
     const registry = this.#container.get(TOKENS.Metrics);
     registerOutcome(registry.registry, () => this.#outcome);
     registerGaps(registry.registry, () => this.#gaps);
@@ -338,7 +341,11 @@ export class GatewayProcess {
       sessionKeys: () => this.#sessionKeys,
     });
     this.#endpoints.push(managementPort);
-    const metricsPort = await openMetricsPort(this.#container, metrics, this.#movablePorts?.metrics === true);
+    const { ingress } = kubernetes;
+    if (ingress.nginxMetrics)
+      this.#nginx = new NginxMetrics(this.#container.get(TOKENS.Engine), registry, ingress);
+    const isMovable = this.#movablePorts?.metrics === true;
+    const metricsPort = await openMetricsPort(this.#container, metrics, isMovable, this.#nginx);
     this.#endpoints.push(metricsPort);
     this.ports = { management: managementPort.port, metrics: metricsPort.port };
   }

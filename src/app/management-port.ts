@@ -32,6 +32,7 @@ import { processLimits } from '../shared/util/process/process-limits.js';
 import type { Environment } from './environment/environment.js';
 import type { CachePurger } from '../shared/ir/purge-request.js';
 import { openThreadedPort } from './management-thread/open-threaded-port.js';
+import type { NginxMetrics } from './nginx-metrics/nginx-metrics.js';
 import { PurgeRelay, RELAY_PATH } from './purge-relay.js';
 import { RuleFailures } from '../operations/diagnostics/rule-failures.js';
 import { replicaName } from './environment/replica-name.js';
@@ -115,15 +116,17 @@ export function openMetricsPort(
   container: Container,
   { address, port }: MetricsOptions,
   isMovable: boolean,
+  nginx: NginxMetrics | undefined,
 ): Promise<ManagementServer> {
   const metrics = container.get(TOKENS.Metrics);
   const { contentType } = metrics.registry;
+  const rest = nginx && { stream: nginx.writeTo.bind(nginx) };
   return ManagementServer.listen({
     address,
     port,
     isMovable,
     advice: portAdvice('metrics'),
-    handlers: { '/metrics': async () => ({ status: 200, contentType, body: await metrics.text() }) },
+    handlers: { '/metrics': async () => ({ status: 200, contentType, body: await metrics.text(), ...rest }) },
   });
 }
 

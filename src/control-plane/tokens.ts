@@ -11,6 +11,7 @@ import type { TierState } from '../engine/cache/tiers/tier-state.js';
 import type { CacheInspector } from '../shared/ir/cache-survey.js';
 import type { QueueState } from '../shared/ir/backend-queue.js';
 import type { WatchedBackends } from '../shared/ir/endpoint-health.js';
+import type { ProxyConfiguration } from '../shared/ir/proxy-configuration.js';
 import type { ProxyEngine } from '../shared/ir/proxy-engine.js';
 import type { CachePurger } from '../shared/ir/purge-request.js';
 import type { ResourceSource } from './kube/watch/resource-source.js';
@@ -44,6 +45,9 @@ export const TOKENS = {
         readonly endpoints: WatchedBackends;
         readonly queues: { states(): readonly QueueState[] };
         caches(): readonly TierState[];
+        readonly configuration: ProxyConfiguration;
+        openConnections(): number;
+        callEach<Value, Result>(method: ThreadMethod<Value, Result>, value: Value): Promise<Result>[];
         callAll<Value, Result>(method: ThreadMethod<Value, Result>, value: Value): Promise<Result[]>;
       }
   >('Engine'),

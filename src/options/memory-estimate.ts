@@ -16,6 +16,8 @@ export const MEMORY_COSTS = {
   base: { process: 140 * KIB, worker: 35 * KIB },
   traffic: { process: 0, worker: 60 * KIB },
   rules: { process: 7, worker: 3 },
+  // The metrics of ingress-nginx keep about five label sets for a rule.
+  locations: { process: 6, worker: 1 },
   backends: { process: 4, worker: 2 },
   controls: { process: 5, worker: 2 },
   // With `epoll`, a worker needs a third of this, unless the host has its own client CA. Other transports need all of it.
@@ -49,6 +51,7 @@ export class ConfigurationMeter {
   #policies = EMPTY_CONFIGURATION.policies;
   #controls = EMPTY_CONFIGURATION.accessControls;
   #rules = 0;
+  #locations = 0;
   #firewalls = 0;
 
   measure({
@@ -66,6 +69,7 @@ export class ConfigurationMeter {
     this.#countFirewalls(accessControls);
     return {
       rules: this.#rules,
+      locations: this.#locations,
       backends: upstreams.length,
       controls: accessControls.length,
       certificates: certificates.length,
@@ -91,6 +95,7 @@ export class ConfigurationMeter {
 
   #count({ rules }: HttpRoute, amount: 1 | -1): void {
     this.#rules += amount * rules.length;
+    for (const { location } of rules) if (location) this.#locations += amount;
     for (const { path, headers, queryParams } of rules.flatMap(({ matches }) => matches))
       for (const { type, value } of [path, ...headers, ...queryParams])
         if (type === 'regex') addCount(this.#patterns, value, amount);
@@ -138,7 +143,7 @@ export function estimateMemory({
 }: MemoryDemand): Readonly<Record<'idle' | 'reload' | 'traffic' | 'cache' | 'firewall' | 'total', number>> {
   const costOf = (item: Item): number =>
     (MEMORY_COSTS[item].process + workers * MEMORY_COSTS[item].worker) / KIB;
-  const counted = (['rules', 'backends', 'controls', 'certificates', 'patterns'] as const).map(
+  const counted = (['rules', 'locations', 'backends', 'controls', 'certificates', 'patterns'] as const).map(
     (item) => size[item] * costOf(item),
   );
   const configuration = counted.reduce((sum, part) => sum + part);

@@ -37,6 +37,7 @@ export function dataPlaneOptions(options: Options): DataPlaneOptions {
     reusePort: workersOf(options) > 1,
     maxQueueDelayMs: options.engine.maxQueueDelayMs,
     caches: options.caches,
+    nginxMetrics: options.kubernetes.ingress.nginxMetrics,
     tagFields: options.purge.tagFields,
     waf: inspectorOptions(options),
   };

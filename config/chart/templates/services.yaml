@@ -48,4 +48,13 @@ spec:
     matchLabels: {{- include "trickster-gateway.selector" . | nindent 6 }}
   podMetricsEndpoints:
     - port: metrics
+      {{- if .Values.metrics.podMonitor.honorLabels }}
+      honorLabels: true
+      {{- else }}
+      metricRelabelings:
+        - action: replace
+          sourceLabels: [__name__, service]
+          regex: nginx_ingress_controller_.+;(.+)
+          targetLabel: exported_service
+      {{- end }}
 {{- end }}

@@ -9,3 +9,9 @@ spec:
       app.kubernetes.io/name: trickster-gateway
   podMetricsEndpoints:
     - port: metrics
+      # For nginx_metrics. The ServiceMonitor of ingress-nginx renames the label, and a PodMonitor does not.
+      metricRelabelings:
+        - action: replace
+          sourceLabels: [__name__, service]
+          regex: nginx_ingress_controller_.+;(.+)
+          targetLabel: exported_service

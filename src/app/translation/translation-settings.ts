@@ -14,6 +14,7 @@ import {
 
 import type { PemPair, ReservedPort } from '../../control-plane/graph/settings.js';
 import { isNginxController } from '../../control-plane/ingress/settings.js';
+import { logsUpstreams } from '../../engine/observability/access-log/access-log-format.js';
 import { DEFAULT_LISTENER_SETTINGS, type ListenerSettings } from '../../shared/ir/listener.js';
 import type { Input } from '../../options/run-options.js';
 import type { IngressOptions } from '../../options/sections/ingress.js';
@@ -48,6 +49,7 @@ export function translationSettings$(
     options.classDefaults,
     options.listeners,
     options.accessLog.enabled,
+    logsUpstreams(options.accessLog.format),
     options.healthcheck,
     options.healthchecks,
     configuredNames(options),
@@ -128,6 +130,7 @@ export function ingressSettings({
     isBehindProxy: http.trustedProxies.length > 0 || http.proxyProtocol,
     hasProxyProtocol: http.proxyProtocol && settingsOf(ingress.httpsPort).proxyProtocol,
     logsEveryRequest: isBinding && accessLog.enabled,
+    namesLocations: ingress.nginxMetrics || (accessLog.enabled && logsUpstreams(accessLog.format)),
     tracesEveryRequest: isBinding && classDefaults.tracingName !== undefined,
     controllers: new Set([controllerName, ...ingress.controllers]),
     nginxControllers: (ingress.nginxControllers ?? []).filter((name) => name !== controllerName),

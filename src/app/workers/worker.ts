@@ -8,6 +8,7 @@ import { TrafficCounters } from '../../shared/telemetry/traffic-counters.js';
 import { releaseCompileCache } from '../../shared/util/process/compile-cache.js';
 import { collectWhenIdle, compactHeap } from '../../shared/util/process/heap.js';
 import { flushAccessLog } from '../../engine/observability/access-log/access-log-writer.js';
+import { TAKE_NGINX_BATCH } from '../../engine/observability/nginx/nginx-recorder.js';
 import { DataPlane } from '../../engine/runtime/data-plane/data-plane.js';
 import { joinQueues } from '../../engine/pipeline/exchange/queue/queue-memory.js';
 import { EndpointTable, joinRows } from '../../engine/backends/upstream/endpoint-table.js';
@@ -135,6 +136,7 @@ channel.respond(PURGE, (request) => administration.purge(request));
 channel.respond(SURVEY, (request) => administration.survey(request));
 channel.respond(MISSES, () => administration.misses());
 channel.respond(QUERIES, () => administration.queries());
+channel.respond(TAKE_NGINX_BATCH, () => dataPlane.nginxRecorder?.take());
 channel.respond(INSPECT, (url) => administration.inspect(url));
 channel.respond(CONNECT_TIER, ({ cache, ...connection }) => {
   dataPlane.connectTier(cache, connection);

@@ -35,3 +35,9 @@ export function servicePortOf(
     ({ targetPort, protocol }) => protocol === 'TCP' && targetPort === (number ?? name ?? ''),
   );
 }
+
+/** The name of a backend in ingress-nginx, which keeps one upstream for each name. */
+export function upstreamNameOf(namespace: string, { service }: IngressBackend): string {
+  if (!service) return 'upstream-default-backend';
+  return `${namespace}-${service.name}-${service.port.number ?? service.port.name ?? ''}`;
+}

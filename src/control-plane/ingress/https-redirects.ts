@@ -1,6 +1,7 @@
 /** The rules that send the clients of an Ingress from HTTP to HTTPS. */
 import { isBelowPath } from '../../shared/formats/http/paths.js';
 import type { HttpRouteFilter, HttpRouteRule } from '../apis/gateway/index.js';
+import type { WithLocation } from '../apis/ingress/implied-names.js';
 import type { HttpsRedirect, IngressFeatures } from './annotations/ingress-features.js';
 
 interface RedirectedHost {
@@ -55,7 +56,7 @@ function forScheme(value: 'http' | 'https', rule: HttpRouteRule): HttpRouteRule 
 
 /** Returns undefined for an exempt path, and for a rule that redirects anyway. */
 function toRedirect(
-  { matches, filters = [] }: HttpRouteRule,
+  { matches, filters = [], location }: HttpRouteRule & WithLocation,
   { statusCode, exceptPaths }: HttpsRedirect,
 ): HttpRouteRule | undefined {
   const isExempt = matches.some((match) => exceptPaths.some((path) => isBelowPath(match.path.value, path)));
@@ -66,6 +67,7 @@ function toRedirect(
   return {
     matches,
     filters: [...cors, { type: 'RequestRedirect', requestRedirect: { scheme: 'https', statusCode } }],
+    ...(location && { location }),
   };
 }
 

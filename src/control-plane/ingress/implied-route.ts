@@ -9,6 +9,7 @@ import {
   GATEWAY_NAMESPACE,
   impliedName,
   routeNameOf,
+  type WithLocation,
   type WithRequestBuffering,
   type WithUnmatchedPaths,
   type WithWildcardKinds,
@@ -16,7 +17,7 @@ import {
 import type { Ingress, IngressBackend, IngressPath } from '../apis/ingress/index.js';
 import type { CanaryFeatures, HttpsRedirect, IngressFeatures } from './annotations/ingress-features.js';
 import { joinFilters } from './annotations/join-filters.js';
-import { toBackendRef } from './backend-reference.js';
+import { toBackendRef, upstreamNameOf } from './backend-reference.js';
 import { hasSessions } from './canaries.js';
 import type { Canary } from './canary.js';
 import { listenerNameOf } from './implied-listeners.js';
@@ -42,6 +43,7 @@ export interface RouteParts {
   readonly staysPlain: boolean;
   /** A trusted proxy may terminate TLS, and forward the requests as plain HTTP. */
   readonly isBehindProxy: boolean;
+  readonly namesLocations: boolean;
   /** The HTTPS listeners to attach to. Defaults to all. */
   readonly listeners?: readonly string[];
   readonly supportsNginx: boolean;
@@ -175,8 +177,9 @@ function rulesOf(parts: RouteParts): readonly HttpRouteRule[] {
   });
   // The default backend gets the rest of the host.
   if (fallback) rules.push(toRule({ path: '/', pathType: 'Prefix', backend: fallback }, parts));
-  if (parts.unmatchedBackends) rules.push(toUnmatchedRule(parts.unmatchedBackends, parts));
-  else if (host.hasSnippetRoot === true) rules.push({ matches: EVERY_PATH });
+  const root = locationOf({ path: '/', backend: {} }, parts);
+  if (parts.unmatchedBackends) rules.push({ ...toUnmatchedRule(parts.unmatchedBackends, parts), ...root });
+  else if (host.hasSnippetRoot === true) rules.push({ matches: EVERY_PATH, ...root });
   if (features.appRoot !== undefined) rules.push(toPathRedirect('/', withoutQuery(features.appRoot), 302));
   const bare = new Set(
     host.paths.flatMap((path) => redirectedPathOf(path, features, parts.contextOf(path.path)) ?? []),
@@ -216,10 +219,8 @@ function withRequirements(
   return rules.map((rule) => ({ ...rule, filters: [...(rule.filters ?? []), ...refs] }));
 }
 
-function toRule(
-  path: IngressPath & WithAffinityCookie,
-  { serviceOf, contextOf, features, ingress }: RouteParts,
-): HttpRouteRule {
+function toRule(path: IngressPath & WithAffinityCookie, parts: RouteParts): HttpRouteRule {
+  const { serviceOf, contextOf, features, ingress } = parts;
   const match = toPathMatch(path, features, contextOf(path.path));
 
   const own = filtersAt({ ingress, backend: path.backend }, features.filters);
@@ -231,7 +232,18 @@ function toRule(
     ...(!isRedirect && { backendRefs: [toBackendRef(path.backend, serviceOf)] }),
     ...features.rule,
     ...(path.affinityCookie !== undefined && { affinityCookie: path.affinityCookie }),
+    ...locationOf(path, parts),
   };
+}
+
+function locationOf(
+  { path, backend }: Pick<IngressPath, 'path' | 'backend'>,
+  { ingress, host: { host }, namesLocations }: RouteParts,
+): WithLocation {
+  if (!namesLocations) return {};
+  const { namespace, name } = ingress.metadata;
+  const [service, upstream] = [backend.service?.name ?? '', upstreamNameOf(namespace, backend)];
+  return { location: { namespace, ingress: name, host: host || '_', path: path || '/', service, upstream } };
 }
 
 function toUnmatchedRule(
@@ -313,7 +325,7 @@ interface Choice {
  * priority, by cookie.
  */
 function withCanary(
-  rule: HttpRouteRule,
+  rule: HttpRouteRule & WithLocation,
   canary: Canary,
   { features, serviceOf }: RouteParts,
 ): { readonly rule: HttpRouteRule; readonly chosen: readonly HttpRouteRule[] } {
@@ -324,10 +336,15 @@ function withCanary(
     weight > 0 || (keepsSessions && hasSessions(features) && serviceOf(backend.name) !== undefined);
   const main = rule.backendRefs ?? [];
   const shared = [...main.map((ref) => ({ ...ref, weight: total - weight })), { ...backend, weight }];
+  const { location } = rule;
+  const marked = location && {
+    location: { ...location, canary: upstreamNameOf(location.namespace, canary.backend) },
+  };
   return {
-    rule: isListed ? { ...rule, backendRefs: shared } : rule,
+    rule: isListed ? { ...rule, ...marked, backendRefs: shared } : rule,
     chosen: choicesOf(canary).map(({ header, isCanary }) => ({
       ...rule,
+      ...(isCanary && marked),
       matches: rule.matches.map((match) => ({ ...match, headers: [...(match.headers ?? []), header] })),
       backendRefs: isCanary ? [backend] : main,
     })),

@@ -17,6 +17,7 @@ export interface NamespaceContext {
   readonly uses: Views<HostUses>;
   readonly services: Services;
   readonly isBehindProxy: boolean;
+  readonly namesLocations: boolean;
 }
 
 /**
@@ -33,7 +34,7 @@ export function routesOf(
   memory: Memo<readonly HttpRoute[]>,
 ): readonly HttpRoute[] {
   const { ingress, className, features, supportsNginx } = member;
-  const { rules, uses, services, isBehindProxy } = context;
+  const { rules, uses, services, isBehindProxy, namesLocations } = context;
   // A canary only adds its backend to the routes of its main Ingress.
   if (features.canary) return [];
   const { defaultBackend } = ingress.spec;
@@ -50,6 +51,7 @@ export function routesOf(
       ...tlsPartsOf(host, context),
       hasImplicitTls: rules.implicitTlsHosts.has(host.host),
       isBehindProxy,
+      namesLocations,
       staysPlain: rules.staysPlain(host),
       contextOf: (path) => pathContextOf(uses, host.host, path),
       ...unmatchedParts(features, host, ownsUnmatched, services),
@@ -108,6 +110,7 @@ function unknownHostRoutes(parts: RouteParts): readonly HttpRoute[] {
     host: { host: '', paths: [] },
     features: { filters: [{ type: 'ResponseHeaderModifier', responseHeaderModifier: { set } }] },
     unmatchedBackends: [],
+    namesLocations: false,
   });
 }
 

@@ -52,14 +52,20 @@ export class NamespaceExpander {
     const ordered = [...members].sort((a, b) => compareAge(agedOf(a), agedOf(b)));
     const [oldest] = ordered;
     if (!oldest) return { policies: [], routes: [] };
-    const { httpsPort, isBehindProxy = false } = this.#settings;
+    const { httpsPort, isBehindProxy = false, namesLocations = false } = this.#settings;
     const rules = this.#rulesOf(ordered, oldest, lookup);
     const uses = {
       hosts: viewOf(lookup, 'hosts'),
       strictPaths: viewOf(lookup, 'strictPaths'),
       sharedWildcards: viewOf(lookup, 'sharedWildcards'),
     };
-    const context: NamespaceContext = { rules, uses, services: viewOf(lookup, 'services'), isBehindProxy };
+    const context: NamespaceContext = {
+      rules,
+      uses,
+      services: viewOf(lookup, 'services'),
+      isBehindProxy,
+      namesLocations,
+    };
     const routes = members.flatMap((member) => routesOf(member, context, this.#routes));
     const policies = members.flatMap((member) => this.#policiesOf(member));
     this.#routes.endGeneration();

@@ -40,6 +40,8 @@ export interface IngressSettings {
   /** These two are set if the operator logs or traces every request, which no annotation can turn off. */
   readonly logsEveryRequest?: boolean;
   readonly tracesEveryRequest?: boolean;
+  /** The metrics or the access log need the `IngressLocation` of each rule. */
+  readonly namesLocations?: boolean;
   /** The implied objects will be printed, so they must not depend on fields that real objects lack. */
   readonly isConverting?: boolean;
   readonly httpPort: number;

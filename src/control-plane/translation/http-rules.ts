@@ -60,7 +60,8 @@ function toHttpRule(
   features: RuleFeatures,
   upstreams: UpstreamNames,
 ): ir.HttpRule {
-  const base = describe(rule, toHttpMatches(rule.matches));
+  const { location } = rule.options;
+  const base = { ...describe(rule, toHttpMatches(rule.matches)), ...(location && { location }) };
   if (rule.fault) return refuse(base, rule.fault, features);
   if (rule.options.isUnmatched === true) return { ...base, ...toUnmatched(rule, features, upstreams) };
   const { timeouts, retry, buffersRequests, affinityCookie } = rule.options;

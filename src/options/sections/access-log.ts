@@ -26,7 +26,7 @@ export const accessLogSection = section(
       default: 'json',
       isLive: true,
       meaning:
-        '`common`, `combined`, `json`, or a string of [tokens](access-log.md#format-tokens) such as `%h %r %s`.',
+        '`common`, `combined`, `ingress-nginx`, `json`, or a string of [tokens](access-log.md#format-tokens) such as `%h %r %s`.',
     }),
     sample_rate: value(readShare, {
       default: 1,

@@ -20,6 +20,7 @@ export interface IngressOptions {
   /** The names in `controllers` that count as ingress-nginx because its ConfigMap is given. */
   readonly nginxControllers?: readonly string[];
   readonly nginxStrict: boolean;
+  readonly nginxMetrics: boolean;
   readonly allowsPassthrough: boolean;
   readonly verifiesAuthUrl: boolean;
   readonly hasFallbackCertificate: boolean;
@@ -41,7 +42,7 @@ const readObjectName: Reader<string> = (given) => {
  * The controllers that the ConfigMap belongs to. `--controller-class` gives ingress-nginx any name, so they are the
  * likeliest ones listed: its default name, or else names with `nginx`, or else those of no known controller.
  */
-function nginxAmong(controllers: readonly string[]): readonly string[] {
+export function nginxAmong(controllers: readonly string[]): readonly string[] {
   if (controllers.includes(NGINX_CONTROLLER)) return [NGINX_CONTROLLER];
   const foreign = controllers.filter((name) => !name.startsWith('trickstercache.org/'));
   const named = foreign.filter((name) => name.includes('nginx') && controllerOfClass(name) !== F5_NGINX);
@@ -69,6 +70,10 @@ export const ingressSection = section(
       default: false,
       meaning:
         'Follows ingress-nginx [where it refuses or changes requests](ingress-nginx-differences.md#with-nginx_strict) that the gateway otherwise serves as they are.',
+    }),
+    nginx_metrics: value(readFlag, {
+      default: false,
+      meaning: 'Also exposes the [metrics of ingress-nginx](ingress-nginx-metrics.md) for all Ingresses.',
     }),
     ssl_passthrough: value(readFlag, {
       default: true,
@@ -109,6 +114,7 @@ export const ingressSection = section(
       nginxControllers: nginxAmong(given.controllers),
     }),
     nginxStrict: given.nginx_strict,
+    nginxMetrics: given.nginx_metrics,
     allowsPassthrough: given.ssl_passthrough,
     verifiesAuthUrl: given.verify_auth_url,
     hasFallbackCertificate: given.fallback_certificate,

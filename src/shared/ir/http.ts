@@ -74,12 +74,28 @@ export interface HttpRule {
   readonly buffersRequests?: boolean;
   /** Its requests are omitted from the access log. */
   readonly isUnlogged?: boolean;
+  /** Set on the rules of Ingresses, and only while the metrics or the access log need it. */
+  readonly location?: IngressLocation;
   readonly sessionPersistence?: SessionPersistence;
   readonly sessionIdentity?: SessionIdentity;
   /** Key into `ProxyConfiguration.policies`; a backend's own wins. */
   readonly policy?: string;
   /** Set if the rule cannot be supported. Matching requests get this response and never fall through. */
   readonly refusal?: Refusal;
+}
+
+/** A path of an Ingress, with the names that ingress-nginx has for it in its metrics and its access log. */
+export interface IngressLocation {
+  readonly namespace: string;
+  readonly ingress: string;
+  /** `_` for a rule without a host. */
+  readonly host: string;
+  readonly path: string;
+  readonly service: string;
+  /** `namespace-service-port`, with the port as the Ingress names it. */
+  readonly upstream: string;
+  /** The same for the canary, if that is the last backend of the rule. */
+  readonly canary?: string;
 }
 
 /** Which responses are compressed on their way to the client. */

@@ -337,6 +337,12 @@ export const METRICS = {
     [],
     'Requests refused with 503 because their worker thread was overloaded',
   ),
+  nginxMetricsDropped: metric(
+    'counter',
+    'nginx_metrics_dropped_requests_total',
+    [],
+    'Requests that the metrics of ingress-nginx left out, because they had too many series',
+  ),
   workerDelay: metric(
     'gauge',
     'engine_worker_event_loop_delay_seconds',

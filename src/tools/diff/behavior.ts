@@ -395,6 +395,7 @@ function shareOf(
 /** They name the rule, select its requests, or are described elsewhere in its behavior. */
 const EXPLAINED_OF_RULE: readonly (keyof HttpRule)[] = [
   'index',
+  'location',
   'name',
   'matches',
   'backends',

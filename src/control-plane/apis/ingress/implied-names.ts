@@ -1,3 +1,5 @@
+import type { IngressLocation } from '../../../shared/ir/http.js';
+
 /** No object of a cluster can have such a name. */
 const MARK = 'ingress:';
 
@@ -77,6 +79,11 @@ export interface WithUnmatchedPaths {
   readonly isUnmatched?: boolean;
   /** No snippet can serve `/healthz` in that rule, so the listener responds to it. */
   readonly skipsHealthz?: boolean;
+}
+
+/** Only the rules of implied routes have this field. */
+export interface WithLocation {
+  readonly location?: IngressLocation;
 }
 
 /** Only the routes of `tcp-services` have this field. */

@@ -10,6 +10,7 @@ import type {
   WithUnmatchedPaths,
   WithAffinityCookie,
   WithAnyAppProtocol,
+  WithLocation,
 } from '../../apis/ingress/implied-names.js';
 import { trafficSettingsOf } from '../policies/backend-traffic-policy.js';
 import type { Scope } from '../context.js';
@@ -22,7 +23,7 @@ import { findPatternOverflow } from './pattern-faults.js';
 
 export type HttpRuleNode = RuleNode<HttpRouteMatch, HttpRuleOptions>;
 
-interface HttpRuleOptions extends WithRequestBuffering, WithAffinityCookie, WithUnmatchedPaths {
+interface HttpRuleOptions extends WithRequestBuffering, WithAffinityCookie, WithUnmatchedPaths, WithLocation {
   readonly timeouts?: HttpRouteTimeouts;
   readonly retry?: HttpRouteRetry;
 }
@@ -43,7 +44,7 @@ export function resolveHttpRules(route: Checked<HttpRoute, RuleFaults>, scope: S
 }
 
 function resolveRule(
-  rule: HttpRouteRule & WithAffinityCookie & WithUnmatchedPaths,
+  rule: HttpRouteRule & WithAffinityCookie & WithUnmatchedPaths & WithLocation,
   index: number,
   route: HttpRoute & WithRequestBuffering & WithAnyAppProtocol,
   scope: Scope,
@@ -67,6 +68,7 @@ function resolveRule(
     options: {
       ...(rule.timeouts && { timeouts: rule.timeouts }),
       ...(rule.isUnmatched === true && { isUnmatched: true, skipsHealthz: rule.skipsHealthz === true }),
+      ...(rule.location && { location: rule.location }),
       ...(rule.retry && { retry: rule.retry }),
       ...(rule.affinityCookie !== undefined && { affinityCookie: rule.affinityCookie }),
       ...(route.buffersRequests === true && { buffersRequests: true }),

@@ -131,7 +131,7 @@ const SHARED: readonly string[] = ['Gateway', 'ListenerSet'];
 const FIRST: readonly Kind[] = ['Gateway', 'ListenerSet', 'HTTPRoute'];
 
 export function migrateIngresses(given: ClusterSnapshot, settings: MigrationSettings): Migration {
-  const ingress = { ...settings.ingress, isConverting: true };
+  const ingress = { ...settings.ingress, isConverting: true, namesLocations: false };
   const expander = new IngressExpander(ingress, { ...settings, ignoresState: true });
   const { implied: all, ingresses, events } = expander.expand(withMissingClasses(given));
   // The content of a Secret is never printed.

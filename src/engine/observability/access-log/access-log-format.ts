@@ -3,6 +3,7 @@ import { locate } from '../../pipeline/exchange/client-address/client-location.j
 import type { ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
 import {
   escaped,
+  escapedLikeNginx,
   loggedProtocol,
   loggedTarget,
   ACCESS_LOG_EXTENSIONS,
@@ -13,11 +14,23 @@ import {
 /** Formats the log line of one exchange, without the line ending. */
 export type AccessLogFormat = (record: ExchangeRecord, time: Date) => string;
 
+const INGRESS_NGINX = 'ingress-nginx';
 const COMMON = '%h %l %u %t "%r" %>s %b';
 const NAMED: ReadonlyMap<string, string> = new Map([
   ['common', COMMON],
   ['combined', `${COMMON} "%{Referer}i" "%{User-Agent}i"`],
+  [
+    INGRESS_NGINX,
+    '%h - %u %t "%r" %{status}x %{body_bytes_sent}x "%{Referer}i" "%{User-Agent}i" %{request_length}x %{request_time}x ' +
+      '[%{proxy_upstream_name}x] [%{proxy_alternative_upstream_name}x] %{upstream_addr}x %{upstream_response_length}x ' +
+      '%{upstream_response_time}x %{upstream_status}x %{req_id}x',
+  ],
 ]);
+
+/** Whether a format has nginx's upstream variables. The facts for them are collected only then. */
+export function logsUpstreams(format: string): boolean {
+  return /%\{\w*upstream_\w+\}x/.test(NAMED.get(format.trim().toLowerCase()) ?? format);
+}
 
 /**
  * In Apache, `%>s` and `%<s` are the status after and before internal redirects. This gateway has no such
@@ -26,7 +39,7 @@ const NAMED: ReadonlyMap<string, string> = new Map([
 const TOKEN = /%[<>]?(?:\{([^}]*)\})?([A-Za-z%])|%/g;
 
 /**
- * Compiles `common`, `combined` or `json` (case-insensitive), or a text with tokens. Throws an error that
+ * Compiles `common`, `combined`, `ingress-nginx` or `json` (case-insensitive), or a text with tokens. Throws an error that
  * describes the first problem. An explicit `%u` always logs user names. The named formats log them only with
  * `withUsers`.
  */
@@ -41,11 +54,11 @@ export function compileAccessLogFormat(format: string, withUsers = false): Acces
     const [token, argument = '', letter = ''] = match;
     const literal = text.slice(end, match.index);
     end = match.index + token.length;
-    const write = letter === '%' ? () => '%' : writerOf(token, letter, argument);
+    const write = letter === '%' ? () => '%' : writerOf(token, letter, argument, name);
     parts.push({ literal, write });
   }
   if (parts.length === 0)
-    throw new Error('must be json, common, combined or a string of tokens such as %h %r %s');
+    throw new Error('must be json, common, combined, ingress-nginx or a string of tokens such as %h %r %s');
   const tail = text.slice(end);
   return (record, time) => {
     let line = '';
@@ -54,10 +67,11 @@ export function compileAccessLogFormat(format: string, withUsers = false): Acces
   };
 }
 
-function writerOf(token: string, letter: string, argument: string): AccessLogFormat {
+function writerOf(token: string, letter: string, argument: string, format: string): AccessLogFormat {
+  const escape = format === INGRESS_NGINX ? escapedLikeNginx : escaped;
   if (letter === 'x') {
     const extension = ACCESS_LOG_EXTENSIONS.get(argument);
-    if (extension) return (record) => escaped(extension.write(record));
+    if (extension) return (record) => escape(extension.write(record));
   }
   const meant = ACCESS_LOG_TOKENS.get(letter);
   if (!meant || !(meant.argument ?? NO_ARGUMENT).test(argument))
@@ -66,7 +80,7 @@ function writerOf(token: string, letter: string, argument: string): AccessLogFor
   const name = argument.toLowerCase();
   return isPlain
     ? (record, time) => write(record, time, name)
-    : (record, time) => escaped(write(record, time, name));
+    : (record, time) => escape(write(record, time, name));
 }
 
 const NO_ARGUMENT = /^$/;

@@ -1,6 +1,9 @@
 import { ASN, COUNTRY } from '../../../shared/ir/geoip.js';
 import { locate } from '../../pipeline/exchange/client-address/client-location.js';
-import type { ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
+import { authorityOf } from '../../pipeline/exchange/attempts/endpoint-names.js';
+import type { AttemptRecord, ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
+import { newRequestId } from '../../pipeline/exchange/message/request-id.js';
+import * as nginx from '../nginx/nginx-variables.js';
 
 const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 
@@ -47,6 +50,16 @@ export function escaped(value: string): string {
   return NEEDS_ESCAPE.test(value) ? JSON.stringify(value).slice(1, -1) : value;
 }
 
+/** Parsers of nginx's log end a field at any quote, because nginx writes it, and all but printable ASCII, as `\xHH`. */
+export function escapedLikeNginx(value: string): string {
+  return value.replace(/[^ !#-[\]-~]/gu, (character) =>
+    Buffer.from(character, character > '\xff' ? 'utf8' : 'latin1')
+      .toString('hex')
+      .toUpperCase()
+      .replace(/../g, '\\x$&'),
+  );
+}
+
 /** A `state` this long is that of a login, not a word that happens to have the name. */
 const LOGIN_STATE = /[?&]state=[^&]{32}/;
 
@@ -82,7 +95,7 @@ export const ACCESS_LOG_TOKENS: ReadonlyMap<string, AccessLogToken> = new Map(
     p: { meaning: 'The local port that the client connected to', write: ({ client }) => String(client.port) },
     l: { meaning: 'Always `-` (identd is not supported)', write: nothing, isPlain: true },
     u: {
-      meaning: 'The authenticated user, or `-`; `common` and `combined` need `access_log.users` for it',
+      meaning: 'The authenticated user, or `-`; the named formats need `access_log.users` for it',
       write: ({ caller }) => (caller?.user ?? '') || '-',
     },
     t: {
@@ -95,8 +108,7 @@ export const ACCESS_LOG_TOKENS: ReadonlyMap<string, AccessLogToken> = new Map(
       write: (record) =>
         isInvalid(record)
           ? '-'
-          : `${escaped(record.originalMethod)} ${escaped(loggedTarget(record))} HTTP/${record.request.protocol}`,
-      isPlain: true,
+          : `${record.originalMethod} ${loggedTarget(record)} HTTP/${record.request.protocol}`,
     },
     m: { meaning: 'method', write: ({ originalMethod }) => originalMethod || '-' },
     U: { meaning: 'The path without the query', write: (record) => path(record) || '-' },
@@ -141,7 +153,18 @@ export interface AccessLogExtension {
   readonly write: (record: ExchangeRecord) => string;
 }
 
-/** Trickster's `%{…}x` tokens, plus this engine's additions. */
+/** A token with one value for each attempt, separated as in nginx. */
+function perAttempt(
+  meaning: string,
+  valueOf: (attempt: AttemptRecord, record: ExchangeRecord) => string | number,
+): AccessLogExtension {
+  return {
+    meaning: `${meaning} of each backend attempt`,
+    write: (record) => record.attemptRecords?.map((attempt) => valueOf(attempt, record)).join(', ') ?? '-',
+  };
+}
+
+/** Trickster's `%{…}x` tokens, this engine's additions, and variables of ingress-nginx under their own names. */
 export const ACCESS_LOG_EXTENSIONS: ReadonlyMap<string, AccessLogExtension> = new Map(
   Object.entries<AccessLogExtension>({
     'cache-status': {
@@ -191,5 +214,36 @@ export const ACCESS_LOG_EXTENSIONS: ReadonlyMap<string, AccessLogExtension> = ne
     },
     'grpc-status': { meaning: 'The gRPC status as a number', write: ({ grpc }) => String(grpc?.code ?? '-') },
     detail: { meaning: 'The error, if any', write: ({ detail }) => detail || '-' },
+    req_id: {
+      meaning: '`X-Request-ID`, or else a random ID',
+      write: ({ request }) => (request.fields.get('x-request-id') ?? '') || newRequestId(),
+    },
+    status: {
+      meaning: 'The response status; 499 if the client disconnected first',
+      write: (record) => String(nginx.nginxStatusOf(record)),
+    },
+    request_length: {
+      meaning: 'The request size in bytes, with headers',
+      write: (record) => String(nginx.requestLengthOf(record)),
+    },
+    request_time: {
+      meaning: 'The duration in seconds, such as `0.025`',
+      write: (record) => (milliseconds(record) / 1000).toFixed(3),
+    },
+    body_bytes_sent: {
+      meaning: 'The response body size after compression',
+      write: (record) => String(nginx.bodyBytesSentOf(record)),
+    },
+    proxy_upstream_name: { meaning: 'The backend, such as `shop-web-80`', write: nginx.upstreamNameOf },
+    proxy_alternative_upstream_name: {
+      meaning: 'The canary, if it got the request',
+      write: nginx.canaryNameOf,
+    },
+    upstream_addr: perAttempt('The endpoint', ({ endpoint }) => authorityOf(endpoint)),
+    upstream_status: perAttempt('The status', ({ status }) => status || '-'),
+    upstream_response_length: perAttempt('The response body size', ({ bytes }) => bytes),
+    upstream_response_time: perAttempt('The duration', (attempt, record) =>
+      nginx.attemptSecondsOf(attempt, record).toFixed(3),
+    ),
   }),
 );

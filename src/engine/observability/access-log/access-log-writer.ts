@@ -1,10 +1,10 @@
 import { standardOutput } from '../../../shared/telemetry/standard-output.js';
 import type { ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
-import { compileAccessLogFormat, type AccessLogFormat } from './access-log-format.js';
+import { compileAccessLogFormat, logsUpstreams, type AccessLogFormat } from './access-log-format.js';
 
 export interface AccessLogOptions {
   readonly enabled: boolean;
-  /** `common`, `combined`, `json`, or a format of `%{…}` tokens. */
+  /** `common`, `combined`, `ingress-nginx`, `json`, or a format of `%{…}` tokens. */
   readonly format: string;
   /** 0 to 1. */
   readonly sampleRate: number;
@@ -46,6 +46,7 @@ export function flushAccessLog(): void {
 
 /** Writes sampled lines to standard output in blocks, so that a request never waits for it. */
 export class AccessLogWriter {
+  readonly needsAttempts: boolean;
   readonly #format: AccessLogFormat;
   readonly #sampleRate: number;
   readonly #sink: AccessLogSink;
@@ -55,6 +56,7 @@ export class AccessLogWriter {
 
   constructor({ format, sampleRate, users }: AccessLogOptions, sink: AccessLogSink = SHARED) {
     this.#format = compileAccessLogFormat(format, users);
+    this.needsAttempts = logsUpstreams(format);
     this.#sampleRate = sampleRate;
     this.#sink = sink;
   }

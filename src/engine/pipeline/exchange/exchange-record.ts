@@ -5,7 +5,7 @@ import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import type { BackendChecks } from './backend/backend-checks.js';
 import type { Caller } from './authentication/caller.js';
 import type { Client } from './client-address/client.js';
-import type { DownstreamContext } from './downstream/downstream.js';
+import type { DownstreamContext, WrittenBytes } from './downstream/downstream.js';
 import type { UpstreamFailure } from './backend/upstream-failure.js';
 import type { RequestHead } from './message/heads.js';
 import type { BackendInfo, RuleInfo } from './route/rule-info.js';
@@ -43,6 +43,8 @@ export interface ExchangeRecord extends ReceivedRequest {
   /** The endpoint of the last attempt. */
   readonly endpoint: UpstreamEndpoint | undefined;
   readonly attempts: number;
+  /** Only set if the observer `recordsAttempts`. */
+  readonly attemptRecords?: readonly AttemptRecord[] | undefined;
   /**
    * The status sent to the client. 0 if no response was started, as after an early disconnect, and 101 for a
    * tunnel.
@@ -50,6 +52,7 @@ export interface ExchangeRecord extends ReceivedRequest {
   readonly status: number;
   /** The size of the response body before the gateway compresses it, or the bytes that a tunnel relayed to the client. */
   readonly responseBytes: number;
+  readonly written?: WrittenBytes | undefined;
   readonly upstreamStartedAt: number;
   readonly upstreamHeadAt: number;
   /** The latest attempt says nothing about its endpoint, whatever the status. */
@@ -71,6 +74,18 @@ export interface ExchangeRecord extends ReceivedRequest {
   readonly detail: string;
 }
 
+/** One attempt at a backend. */
+export interface AttemptRecord {
+  readonly endpoint: UpstreamEndpoint;
+  readonly startedAt: number;
+  /** It is 0 if the attempt lasted as long as the exchange. */
+  endedAt: number;
+  /** The backend's status, or the gateway's for a failure. It is 0 if the client left first. */
+  status: number;
+  /** The size of the response body. */
+  bytes: number;
+}
+
 /** The ways in which an exchange can end. The descriptions appear in docs/reference/access-log.md. */
 export const TERMINATIONS = {
   complete: 'The whole response was sent.',
@@ -85,6 +100,7 @@ export type Termination = keyof typeof TERMINATIONS;
 
 /** Receives exchange events for the metrics and the access log. It must not throw or keep the record. */
 export interface ExchangeObserver {
+  readonly recordsAttempts?: boolean;
   onExchangeEnd(record: ExchangeRecord): void;
   /**
    * Called once for each backend fetch, however many attempts it took. `ownStatus` is set if the fetch is not

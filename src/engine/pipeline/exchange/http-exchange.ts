@@ -17,8 +17,8 @@ import type { Client } from './client-address/client.js';
 import type { Credentials } from './authentication/credentials.js';
 import { resolveClient } from './client-address/resolve-client.js';
 import type { CacheDirectives } from './caching/cache-directives.js';
-import type { DownstreamContext, DownstreamStream } from './downstream/downstream.js';
-import type { Termination } from './exchange-record.js';
+import type { DownstreamContext, DownstreamStream, WrittenBytes } from './downstream/downstream.js';
+import type { AttemptRecord, Termination } from './exchange-record.js';
 import type { ExchangeServices } from './exchange-services.js';
 import type {
   BackendEntry,
@@ -69,6 +69,7 @@ export class HttpExchange implements ExchangeState, InboundExchange {
   backend: BackendEntry | undefined = undefined;
   endpoint: UpstreamEndpoint | undefined = undefined;
   attempts = 0;
+  attemptRecords: readonly AttemptRecord[] | undefined = undefined;
   status = 0;
   responseBytes = 0;
   readonly startedAt: number;
@@ -420,6 +421,10 @@ export class HttpExchange implements ExchangeState, InboundExchange {
   }
 
   // — the response —
+
+  get written(): WrittenBytes | undefined {
+    return this.stream.written;
+  }
 
   get isHeldUp(): boolean {
     return this.response.isHeldUp;

@@ -68,6 +68,10 @@ export class Http1DownstreamStream implements DownstreamStream {
     return this.#connection.context;
   }
 
+  get written(): DownstreamStream['written'] {
+    return this.#response;
+  }
+
   // — the client —
 
   /** Starts the exchange with the part of the body received so far. Returns false if the exchange has already ended. */

@@ -61,6 +61,9 @@ export class ResponseWriter {
   close = false;
   /** How the end of the body is signalled. */
   framing: Framing = FRAMING_NONE;
+  /** These two implement `WrittenBytes`. */
+  headBytes = 0;
+  bodyBytes = 0;
   readonly #worker: Http1Worker;
   readonly #transport: Connection;
   /** The number of bytes of the announced length that remain to be sent. */
@@ -85,6 +88,8 @@ export class ResponseWriter {
     this.begun = false;
     this.done = false;
     this.framing = FRAMING_NONE;
+    this.headBytes = 0;
+    this.bodyBytes = 0;
   }
 
   /** Called when the transport has accepted all bytes. */
@@ -128,7 +133,11 @@ export class ResponseWriter {
     if (shared && this.#isPlain(head, chunk)) {
       const isSmall = chunk.length <= MAX_SHARED_BYTES;
       const bytes = (shared.http1 ??= this.#compose(head, isSmall ? chunk : undefined));
-      if (bytes) return this.#writeWhole(bytes, isSmall ? undefined : chunk.view());
+      if (bytes) {
+        this.headBytes = bytes.length - (isSmall ? chunk.length : 0);
+        this.bodyBytes = chunk.length;
+        return this.#writeWhole(bytes, isSmall ? undefined : chunk.view());
+      }
     }
     const { form } = this.#worker;
     this.#chooseFraming(head, chunk);
@@ -147,6 +156,8 @@ export class ResponseWriter {
       end = encodeResponseHead(head, form, scratch, 0);
       if (end < 0) return FAILED;
     }
+    this.headBytes = end;
+    if (this.framing !== FRAMING_NONE) this.bodyBytes = chunk.length;
     return this.#keep(chunk, this.#writeHeadAndBody(scratch, end, chunk));
   }
 
@@ -181,6 +192,7 @@ export class ResponseWriter {
   }
 
   data(chunk: BodyChunk): WriteOutcome {
+    if (this.framing !== FRAMING_NONE) this.bodyBytes += chunk.length;
     return this.#keep(chunk, this.#writeData(chunk));
   }
 
@@ -219,6 +231,7 @@ export class ResponseWriter {
     if (this.framing !== FRAMING_LENGTH || length > this.#left) return undefined;
     const outcome = this.#transport.sendFile?.(span);
     this.#left -= length - span.length;
+    this.bodyBytes += length - span.length;
     if (outcome === PENDING) this.pending = true;
     return outcome;
   }

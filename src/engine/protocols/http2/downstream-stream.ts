@@ -24,6 +24,9 @@ export class Http2DownstreamStream extends Http2Stream implements DownstreamStre
   readonly context: DownstreamContext;
   /** The response status, or 0 until the head has been sent. */
   status = 0;
+  readonly written = this;
+  headBytes = 0;
+  bodyBytes = 0;
   readonly #head: RequestHead;
   /** Undefined before the exchange begins and after it has released the stream. */
   #exchange: InboundExchange | undefined;
@@ -106,13 +109,15 @@ export class Http2DownstreamStream extends Http2Stream implements DownstreamStre
         return WRITTEN;
       }
     }
-    return chunk.length > 0 || chunk.last ? this.send(chunk) : WRITTEN;
+    return chunk.length > 0 || chunk.last ? this.sendData(chunk) : WRITTEN;
   }
 
   sendData(chunk: BodyChunk): WriteOutcome {
     // Discard the body of a bodyless response. It can still arrive if the client got a 304 while the cache is
     // being filled.
-    return this.#isBodyless ? WRITTEN : this.send(chunk);
+    if (this.#isBodyless) return WRITTEN;
+    this.bodyBytes += chunk.length;
+    return this.send(chunk);
   }
 
   sendTrailers(fields: Fields): void {
@@ -215,6 +220,7 @@ export class Http2DownstreamStream extends Http2Stream implements DownstreamStre
     encoder.begin();
     encoder.status(status);
     if (fields) encoder.fields(fields);
+    this.headBytes += encoder.length;
     writer.headers(this.id, encoder.bytes, encoder.length, ends);
   }
 }

@@ -49,6 +49,9 @@ function isLikelyBodyless({ method, contentLength, upgrade, expectContinue }: Re
 
 /** One request of an HTTP/3 client, and the response to it. */
 export class Http3RequestStream implements DownstreamStream {
+  readonly written = this;
+  headBytes = 0;
+  bodyBytes = 0;
   readonly context: DownstreamContext;
   readonly #host: RequestHost;
   readonly #stream: QuicStream;
@@ -168,6 +171,7 @@ export class Http3RequestStream implements DownstreamStream {
     if (status === 204) fields.remove('content-length');
     this.#isBodyless = this.#request?.method === 'HEAD' || status === 204 || status === 304;
     const section = encodeSection(this.#isTunnel ? 200 : status, fields);
+    this.headBytes = section.length;
     if (!this.#isBodyless) return this.#sendBody(section, body);
     return this.#send(section, undefined, true) === FAILED ? FAILED : WRITTEN;
   }
@@ -220,6 +224,7 @@ export class Http3RequestStream implements DownstreamStream {
   // — output —
 
   #sendBody(section: Buffer | undefined, body: BodyChunk): WriteOutcome {
+    this.bodyBytes += body.length;
     const outcome = this.#send(section, body, body.last);
     this.#awaitsDrain = outcome === PENDING;
     return outcome;

@@ -24,4 +24,6 @@ export interface DataPlaneOptions extends LiveOptions {
   readonly caches: NamedCaches;
   /** The response headers that carry tags, in lower case. If absent, the default headers are used. */
   readonly tagFields?: readonly string[];
+  /** Whether requests are counted for the metrics of ingress-nginx. */
+  readonly nginxMetrics?: boolean;
 }

@@ -21,6 +21,7 @@ import { ConnectionAcceptor, type ConnectionCounts } from '../listeners/connecti
 import { ListenerManager } from '../listeners/listener-manager.js';
 import { evictIdle } from '../../base/time/idle-connections.js';
 import { TimerWheel } from '../../base/time/timer-wheel.js';
+import { NginxRecorder } from '../../observability/nginx/nginx-recorder.js';
 import { RequestTracing } from '../../observability/tracing/request-tracing.js';
 import { BufferPool } from '../../transport/buffer-pool.js';
 import { UNHEALTHY_ADDRESSES } from './unhealthy-addresses.js';
@@ -56,6 +57,7 @@ const DRAIN_CHECK_MS = 20;
 const LEVELS_MS = 1_000;
 
 export class DataPlane {
+  readonly nginxRecorder: NginxRecorder | undefined;
   readonly #init: DataPlaneInit;
   readonly #wheel = new TimerWheel();
   readonly #tracing: RequestTracing;
@@ -79,7 +81,8 @@ export class DataPlane {
     const { transport, options, counters, logger, bus } = init;
     this.#tracing = new RequestTracing(bus);
     const backends = new BackendWatch(bus);
-    const watches = { backends, rules: new RuleWatch(bus) };
+    this.nginxRecorder = options.nginxMetrics === true ? new NginxRecorder() : undefined;
+    const watches = { backends, rules: new RuleWatch(bus), nginx: this.nginxRecorder };
     this.#observer = new TrafficObserver(counters, watches, this.#tracing, new RequestTail(bus));
     this.#unwatchCauses = recordCauses(this.#observer, new CauseLog(logger));
     this.#caches = new ThreadCaches(init, () => this.#revisions.policies());

@@ -7,6 +7,7 @@ import type { TrafficCounters } from '../../../shared/telemetry/traffic-counters
 import type { DownstreamContext } from '../../pipeline/exchange/downstream/downstream.js';
 import type { UpstreamFailure } from '../../pipeline/exchange/backend/upstream-failure.js';
 import type { ExchangeObserver, ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
+import type { NginxRecorder } from '../../observability/nginx/nginx-recorder.js';
 import type { RequestTracing } from '../../observability/tracing/request-tracing.js';
 import type { BackendWatch } from './backend-watch.js';
 import type { ConfigurationDelta } from './configuration-delta.js';
@@ -16,7 +17,14 @@ import type { RuleInfo } from '../../pipeline/exchange/route/rule-info.js';
 
 /** Gets one line of the access log for each exchange. */
 export interface AccessLog {
+  readonly needsAttempts?: boolean;
   write(record: ExchangeRecord): void;
+}
+
+interface Watches {
+  readonly backends: BackendWatch;
+  readonly rules: RuleWatch;
+  readonly nginx?: NginxRecorder | undefined;
 }
 
 /** The row of a name that the main thread assigned none. Nothing is counted for it. */
@@ -34,7 +42,9 @@ function countedStatusOf({ grpc, status }: ExchangeRecord): number {
 
 /** Counts every exchange in shared memory, and hands it to the access log when there is one. */
 export class TrafficObserver implements ExchangeObserver {
+  recordsAttempts = false;
   readonly #counters: TrafficCounters;
+  readonly #nginx: NginxRecorder | undefined;
   readonly #backends: BackendWatch;
   readonly #rules: RuleWatch;
   readonly #tracing: Pick<RequestTracing, 'add'>;
@@ -51,7 +61,7 @@ export class TrafficObserver implements ExchangeObserver {
 
   constructor(
     counters: TrafficCounters,
-    { backends, rules }: { readonly backends: BackendWatch; readonly rules: RuleWatch },
+    { backends, rules, nginx }: Watches,
     tracing: Pick<RequestTracing, 'add'>,
     tail: RequestTail,
   ) {
@@ -59,12 +69,14 @@ export class TrafficObserver implements ExchangeObserver {
     this.#counters = counters;
     this.#backends = backends;
     this.#rules = rules;
+    this.#nginx = nginx;
     this.#tracing = tracing;
   }
 
   /** Undefined turns the access log off. */
   setAccessLog(accessLog: AccessLog | undefined): void {
     this.#accessLog = accessLog;
+    this.recordsAttempts = this.#nginx !== undefined || accessLog?.needsAttempts === true;
   }
 
   /**
@@ -130,6 +142,7 @@ export class TrafficObserver implements ExchangeObserver {
     if (record.cacheResult === '') this.#counters.countUncached();
     else this.#counters.countCacheResult(record.cacheResult, bytes.sent);
     this.#backends.record(record);
+    this.#nginx?.add(record);
     if (this.#accessLog && record.rule?.isUnlogged !== true) this.#accessLog.write(record);
     if (record.trace) this.#tracing.add(record);
     if (this.#tail.isActive) this.#tail.add(record, status);

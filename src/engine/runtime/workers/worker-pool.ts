@@ -138,6 +138,11 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
     return this.#exclusive(() => this.#apply(configuration));
   }
 
+  /** It changes before the first request of a new revision begins. */
+  get configuration(): ProxyConfiguration {
+    return this.#serving;
+  }
+
   get workers(): number {
     return this.#slots.length;
   }
@@ -179,23 +184,25 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
   }
 
   async misses(): Promise<readonly MissCount[]> {
-    const counts = this.#liveWorkers().map((worker) => worker.call(MISSES, undefined));
-    return (await Promise.allSettled(counts)).flatMap(fulfilled).flat();
+    return (await Promise.allSettled(this.callEach(MISSES, undefined))).flatMap(fulfilled).flat();
+  }
+
+  /** One promise for each worker, so that a slow or lost worker does not hold up the results of the others. */
+  callEach<Value, Result>(method: ThreadMethod<Value, Result>, value: NoInfer<Value>): Promise<Result>[] {
+    return this.#liveWorkers().map((worker) => worker.call(method, value));
   }
 
   /** Rejects if the call fails in any worker. */
   callAll<Value, Result>(method: ThreadMethod<Value, Result>, value: NoInfer<Value>): Promise<Result[]> {
-    return Promise.all(this.#liveWorkers().map((worker) => worker.call(method, value)));
+    return Promise.all(this.callEach(method, value));
   }
 
   async queries(): Promise<readonly QueryCounts[]> {
-    const counts = this.#liveWorkers().map((worker) => worker.call(QUERIES, undefined));
-    return (await Promise.allSettled(counts)).flatMap(fulfilled).flat();
+    return (await Promise.allSettled(this.callEach(QUERIES, undefined))).flatMap(fulfilled).flat();
   }
 
   async inspect(url: string): Promise<AddressReport> {
-    const requested = this.#liveWorkers().map((worker) => worker.call(INSPECT, url));
-    const reports = (await Promise.allSettled(requested)).flatMap(fulfilled);
+    const reports = (await Promise.allSettled(this.callEach(INSPECT, url))).flatMap(fulfilled);
     const [last] = reports.flatMap((report) => report.last ?? []).sort((a, b) => b.atMs - a.atMs);
     return { stored: [], ...reports[0], ...(last && { last }) };
   }
@@ -203,7 +210,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
   async drain(timeoutMs: number): Promise<void> {
     this.#closing = true;
     const waiting = setTimeout(() => {
-      const connections = this.#openConnections();
+      const connections = this.openConnections();
       const fields = { connections, atMostSeconds: timeoutMs / 1000 };
       if (connections > 0)
         this.#options.logger.info(
@@ -238,7 +245,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
     return this.#rows.published(of);
   }
 
-  #openConnections(): number {
+  openConnections(): number {
     const rows = [...this.rows('listeners').values()];
     return this.blocks()
       .flatMap((counters) => rows.map((row) => counters.openConnections(row)))

@@ -32,6 +32,7 @@ import type { ExchangeState } from '../exchange-state.js';
 import { AbandonedAttempt, keepsSlot } from './abandoned-attempt.js';
 import { checkTransition, type FetchState } from './fetch-state.js';
 import { followBackendEdit } from './follow-backend-edit.js';
+import type { AttemptRecord } from '../exchange-record.js';
 import type { RuleEntry } from '../exchange.js';
 import { forwardedTrailers } from '../message/request-trailers.js';
 
@@ -73,6 +74,8 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
    */
   #isSendingWhole = false;
   #abandoned: AbandonedAttempt | undefined = undefined;
+  /** The record of the attempt in progress, if the observer wants one. */
+  #record: AttemptRecord | undefined = undefined;
 
   constructor(exchange: ExchangeState, response: ClientResponse) {
     this.#exchange = exchange;
@@ -216,10 +219,23 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     if (exchange.attempts++ === 0) exchange.backend?.retryBudget?.recordRequest();
     exchange.endpoint = connector.endpoint;
     exchange.upstreamStartedAt = now;
+    if (exchange.services.observer.recordsAttempts === true) {
+      this.#endRecord();
+      this.#record = { endpoint: connector.endpoint, startedAt: now, endedAt: 0, status: 0, bytes: 0 };
+      exchange.attemptRecords = [...(exchange.attemptRecords ?? []), this.#record];
+    }
     exchange.clock.startAttempt(now, this.#search?.isOnTerminatingPod ? TERMINATING_HEAD_MS : 0);
     const attempt = new Attempt(connector, exchange.services.wheel, exchange.body.done, now);
     if (!attempt.isComplete) attempt.isCall = isGrpc(exchange.request);
     return (this.attempt = attempt);
+  }
+
+  /** `failureStatus` counts only if the backend has sent no status. */
+  #endRecord(failureStatus = 0): void {
+    if (!this.#record) return;
+    this.#record.endedAt = performance.now();
+    this.#record.status ||= failureStatus;
+    this.#record = undefined;
   }
 
   /** Whether the next chunk of the request body must be kept. */
@@ -352,6 +368,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
   #attemptFailed(failure: UpstreamFailure, reused: boolean, status = statusOf(failure)): void {
     const exchange = this.#exchange;
     const { body } = exchange;
+    this.#endRecord(status);
     if (!isUnsent(failure)) this.#forgetSent();
     const outcome = { failure, reused, method: exchange.request.method };
     const search = this.#search;
@@ -389,6 +406,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     const { tap } = exchange;
     this.release();
     this.#noteStatus(failure.status);
+    this.#endRecord(failure.status);
     exchange.tap = undefined;
     const isResponded = tap?.onFailure(exchange, failure.status, failure.cause) ?? false;
     tap?.onAbort();
@@ -407,6 +425,10 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     const { status } = head;
     exchange.upstreamHeadAt = performance.now();
     this.#noteStatus(status);
+    if (this.#record) {
+      this.#record.status = status;
+      this.#record.bytes = chunk.length;
+    }
     if (exchange.trace) exchange.trace.backendStatus = status;
     exchange.clock.headReceived();
     this.attempt?.responded(status, exchange.upstreamHeadAt);
@@ -477,6 +499,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
   }
 
   #discardResponse(isOver: boolean): void {
+    this.#endRecord();
     if (!isOver) this.stream?.abort();
     this.stream = undefined;
   }
@@ -507,6 +530,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     const exchange = this.#exchange;
     if (exchange.closed) return FAILED;
     exchange.observeResponse?.(chunk);
+    if (this.#record) this.#record.bytes += chunk.length;
     if (chunk.length > 0) exchange.tap?.onData(chunk);
     if (chunk.last && !exchange.tunnel) {
       this.#endStream();
@@ -538,6 +562,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
   }
 
   #endStream(): void {
+    this.#endRecord();
     this.stream = undefined;
     this.#queueEntry?.queue.recordEnd(this.#queueEntry);
     this.release();

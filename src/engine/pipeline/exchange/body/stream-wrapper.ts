@@ -1,5 +1,5 @@
 import type { WriteOutcome } from '../../../transport/transport.js';
-import type { DownstreamContext, DownstreamStream } from '../downstream/downstream.js';
+import type { DownstreamContext, DownstreamStream, WrittenBytes } from '../downstream/downstream.js';
 import type { Fields } from '../message/fields.js';
 import type { ResponseHead } from '../message/heads.js';
 import type { TunnelEnd } from '../tunnel.js';
@@ -16,6 +16,10 @@ export abstract class StreamWrapper implements DownstreamStream {
   constructor(stream: DownstreamStream) {
     this.context = stream.context;
     this.stream = stream;
+  }
+
+  get written(): WrittenBytes | undefined {
+    return this.stream.written;
   }
 
   abstract sendHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome;

@@ -50,6 +50,12 @@ export interface DownstreamContext {
   addForwarded(fields: Fields, authority: string): void;
 }
 
+/** The bytes of a response that a codec has been given, after compression and without the framing of the body. */
+export interface WrittenBytes {
+  readonly headBytes: number;
+  readonly bodyBytes: number;
+}
+
 /**
  * The client-facing side of one request in a codec. The exchange calls it.
  *
@@ -59,6 +65,7 @@ export interface DownstreamContext {
  */
 export interface DownstreamStream {
   readonly context: DownstreamContext;
+  readonly written?: WrittenBytes | undefined;
   /**
    * Sends 103 and other interim responses except 100 and 101. The codec drops the response if it or the
    * client does not support interim responses.

@@ -34,7 +34,7 @@ describe('compileAccessLogFormat', () => {
     const alices = exchangeRecord({ caller: { user: 'alice', identity: [] } });
     const lineOf = (format: string, withUsers?: boolean): string =>
       compileAccessLogFormat(format, withUsers)(alices, TIME);
-    for (const format of ['common', 'combined', 'json']) {
+    for (const format of ['common', 'combined', 'ingress-nginx', 'json']) {
       expect(lineOf(format)).to.not.contain('alice');
       expect(lineOf(format, true)).to.contain('alice');
     }
@@ -60,7 +60,7 @@ describe('compileAccessLogFormat', () => {
     expect(compileAccessLogFormat('common')(forged, TIME)).to.include('\\"\\n');
   });
 
-  for (const format of ['json', 'common', 'combined', '%r', '%U%q'])
+  for (const format of ['json', 'common', 'combined', 'ingress-nginx', '%r', '%U%q'])
     it(`masks the code and state of a refused login callback in ${format}`, () => {
       const originalPath = `/oauth2/callback?code=hunter2&state=${'hunter2'.repeat(8)}&iss=a`;
       const line = compileAccessLogFormat(format)(exchangeRecord({ originalPath, status: 429 }), TIME);
@@ -77,7 +77,9 @@ describe('compileAccessLogFormat', () => {
   });
 
   it('refuses a name that is none', () => {
-    expect(() => compileAccessLogFormat('combind')).to.throw('must be json, common, combined or a string of');
+    expect(() => compileAccessLogFormat('combind')).to.throw(
+      'must be json, common, combined, ingress-nginx or a string of',
+    );
   });
 });
 

@@ -1,0 +1,123 @@
+import { pipeline, type Writable } from 'node:stream';
+import { setImmediate } from 'node:timers/promises';
+
+import { NGINX_CONTROLLER } from '../../control-plane/ingress/settings.js';
+import { TAKE_NGINX_BATCH } from '../../engine/observability/nginx/nginx-recorder.js';
+import type { WorkerPool } from '../../engine/runtime/workers/worker-pool.js';
+import { type IngressOptions, nginxAmong } from '../../options/sections/ingress.js';
+import { EMPTY_CONFIGURATION } from '../../shared/ir/proxy-configuration.js';
+import { METRICS } from '../../shared/telemetry/metrics-catalog.js';
+import type { PrometheusMetrics } from '../../shared/telemetry/metrics.js';
+import { waitAtMost } from '../../shared/util/async/wait-at-most.js';
+import { listDifference } from '../../shared/util/collections/differences.js';
+import { fnv1a } from '../../shared/util/hash.js';
+import { replicaName } from '../environment/replica-name.js';
+import { certificateText } from './certificate-series.js';
+import { headerOf, labelsOf, lineOf } from './exposition.js';
+import { RequestSeries } from './request-series.js';
+
+/** How often the workers hand over their counts, and how long a scrape waits for them. */
+const COLLECT_MS = 1_000;
+const CHUNK_LENGTH = 64 * 1024;
+/** ingress-nginx does not reload for a change of endpoints or certificates, so those do not count here either. */
+const RELOADED = ['virtualHosts', 'routes', 'policies', 'accessControls'] as const;
+
+type Pool = Pick<WorkerPool, 'callEach' | 'configuration' | 'openConnections'>;
+
+/** The metrics of ingress-nginx, for `kubernetes.ingress.nginx_metrics`. */
+export class NginxMetrics {
+  readonly #pool: Pool;
+  readonly #metrics: PrometheusMetrics;
+  readonly #class: string;
+  readonly #labels: string;
+  readonly #series: RequestSeries;
+  readonly #timer = setInterval(() => void this.#collect(), COLLECT_MS).unref();
+  #configuration = EMPTY_CONFIGURATION;
+  #reload = { hash: 0, count: 0, seconds: 0 };
+  #requests = 0;
+
+  constructor(pool: Pool, metrics: PrometheusMetrics, { controllers }: IngressOptions) {
+    this.#pool = pool;
+    this.#metrics = metrics;
+    this.#class = nginxAmong(controllers)[0] ?? NGINX_CONTROLLER;
+    const [namespace = '', pod] = [process.env['POD_NAMESPACE'], replicaName()];
+    this.#labels = labelsOf({
+      controller_class: this.#class,
+      controller_namespace: namespace,
+      controller_pod: pod,
+    });
+    this.#series = new RequestSeries(this.#labels);
+    metrics.increment('nginxMetricsDropped', {}, 0);
+  }
+
+  close(): void {
+    clearInterval(this.#timer);
+  }
+
+  /** A scraper that disconnects ends only its own scrape. */
+  writeTo(output: Writable): void {
+    pipeline(this.#chunks(), output, () => undefined);
+  }
+
+  /** The control plane runs between the chunks. */
+  async *#chunks(): AsyncGenerator<string> {
+    await waitAtMost(this.#collect(), COLLECT_MS);
+    let chunk = (await this.#processText()) + certificateText(this.#configuration, this.#class);
+    for (const text of this.#series.text()) {
+      chunk += text;
+      if (chunk.length < CHUNK_LENGTH) continue;
+      yield chunk;
+      chunk = '';
+      await setImmediate();
+    }
+    yield chunk;
+  }
+
+  #collect(): Promise<unknown> {
+    return Promise.allSettled(
+      this.#pool.callEach(TAKE_NGINX_BATCH, undefined).map(async (taken) => {
+        const batch = await taken;
+        if (!batch) return;
+        this.#followConfiguration();
+        this.#requests += batch.requests;
+        this.#metrics.increment('nginxMetricsDropped', {}, this.#series.add(batch));
+      }),
+    );
+  }
+
+  #followConfiguration(): void {
+    const [before, after] = [this.#configuration, this.#pool.configuration];
+    if (before === after) return;
+    this.#configuration = after;
+    const routes = listDifference(before.routes, after.routes);
+    this.#series.update(routes.added, routes.removed);
+    // The hash combines the elements with XOR, so that only the changed ones are read.
+    let { hash } = this.#reload;
+    for (const section of RELOADED) {
+      const { added, removed } = listDifference<object>(before[section], after[section]);
+      for (const element of [...added, ...removed]) hash = (hash ^ fnv1a(JSON.stringify(element))) >>> 0;
+    }
+    if (hash !== this.#reload.hash || this.#reload.count === 0)
+      this.#reload = { hash, count: this.#reload.count + 1, seconds: Math.floor(Date.now() / 1000) };
+  }
+
+  async #processText(): Promise<string> {
+    const reconciled = this.#metrics.registry.getSingleMetric(METRICS.lastReconcileSuccessful.name);
+    const isServed = (await reconciled?.get())?.values[0]?.value;
+    const { hash, count, seconds } = this.#reload;
+    const { user, system } = process.cpuUsage();
+    const text = (type: string, name: string, value: number | undefined, help: string): string =>
+      value === undefined ? '' : headerOf(name, type, help) + lineOf(name, this.#labels, value);
+    return [
+      text('gauge', 'config_hash', hash, 'Hash of the served routes and policies'),
+      text('gauge', 'config_last_reload_successful', isServed, '1 if the latest configuration is served'),
+      text('gauge', 'config_last_reload_successful_timestamp_seconds', seconds, 'Time of the last change'),
+      text('counter', 'success', count, 'Applied changes of routes or policies'),
+      headerOf('nginx_process_connections', 'gauge', 'Open client connections'),
+      lineOf('nginx_process_connections', `${this.#labels},state="active"`, this.#pool.openConnections()),
+      text('counter', 'nginx_process_requests_total', this.#requests, 'Requests to all routes'),
+      text('counter', 'nginx_process_cpu_seconds_total', (user + system) / 1e6, 'CPU time of the process'),
+      text('gauge', 'nginx_process_resident_memory_bytes', process.memoryUsage.rss(), 'Resident memory'),
+    ].join('');
+  }
+}

@@ -1,0 +1,105 @@
+import type { Histogram, LabelSet, NginxBatch } from '../../engine/observability/nginx/nginx-recorder.js';
+import { HISTOGRAMS, MAX_LABEL_SETS, ROW_LENGTH } from '../../engine/observability/nginx/nginx-recorder.js';
+import type { HttpRoute, IngressLocation } from '../../shared/ir/http.js';
+import { addCount } from '../../shared/util/collections/collections.js';
+import { headerOf, labelsOf, lineOf } from './exposition.js';
+
+/**
+ * Once this many label sets exist, only an Ingress with fewer than its share gets another. The clients of one Ingress
+ * therefore cannot use up the limit.
+ */
+const SHARED_LABEL_SETS = 15_000;
+const SHARE_OF_INGRESS = 10;
+
+const ingressKeyOf = ({ namespace, ingress }: IngressLocation): string => `${namespace}/${ingress}`;
+const pathKeyOf = (location: IngressLocation): string =>
+  `${ingressKeyOf(location)} ${location.host} ${location.path}`;
+const locationsOf = (routes: Iterable<HttpRoute>): readonly IngressLocation[] =>
+  [...routes].flatMap(({ rules }) => rules.flatMap(({ location }) => location ?? []));
+
+/** The totals of all workers, for the paths of Ingresses that are served. */
+export class RequestSeries {
+  readonly #controller: string;
+  /** The number of rules of each path. */
+  readonly #rules = new Map<string, number>();
+  /** The rows of each path, by the text of their labels. */
+  readonly #rows = new Map<string, Map<string, Float64Array>>();
+  readonly #ofIngress = new Map<string, number>();
+  #size = 0;
+
+  constructor(controllerLabels: string) {
+    this.#controller = controllerLabels;
+  }
+
+  /** Removes the series of the paths that no route has any longer. */
+  update(added: Iterable<HttpRoute>, removed: Iterable<HttpRoute>): void {
+    for (const location of locationsOf(added)) addCount(this.#rules, pathKeyOf(location), 1);
+    for (const location of locationsOf(removed)) {
+      const path = pathKeyOf(location);
+      if (addCount(this.#rules, path, -1)) continue;
+      this.#count(location, -(this.#rows.get(path)?.size ?? 0));
+      this.#rows.delete(path);
+    }
+  }
+
+  /** Returns the number of requests that exceeded the limit. */
+  add({ labelSets, rows, dropped }: NginxBatch): number {
+    let exceeding = dropped;
+    for (const [index, labelSet] of labelSets.entries()) {
+      const path = pathKeyOf(labelSet.location);
+      // A request can outlast its Ingress.
+      if (!this.#rules.has(path)) continue;
+      const counted = rows.subarray(index * ROW_LENGTH, (index + 1) * ROW_LENGTH);
+      const total = this.#rowOf(path, labelSet);
+      if (!total) exceeding += countOf(counted, HISTOGRAMS.request_duration_seconds);
+      else
+        for (let cell = 0; cell < ROW_LENGTH; cell++) total[cell] = (total[cell] ?? 0) + (counted[cell] ?? 0);
+    }
+    return exceeding;
+  }
+
+  *text(): Generator<string> {
+    const series = [...this.#rows.values()].flatMap((rows) => [...rows]);
+    yield headerOf('requests', 'counter', 'Requests to Ingresses');
+    for (const [labels, row] of series)
+      yield lineOf('requests', labels, countOf(row, HISTOGRAMS.request_duration_seconds));
+    for (const [name, histogram] of Object.entries(HISTOGRAMS)) {
+      yield headerOf(name, 'histogram', histogram.help);
+      for (const [labels, row] of series) yield histogramText(name, labels, row, histogram);
+    }
+  }
+
+  #rowOf(key: string, { location, method, status, canary }: LabelSet): Float64Array | undefined {
+    const { host, ingress, namespace, path, service } = location;
+    const ofRequest = labelsOf({ host, ingress, method, namespace, path, service, status });
+    const labels = [labelsOf({ canary }), this.#controller, ofRequest].join();
+    const rows = this.#rows.get(key) ?? new Map<string, Float64Array>();
+    const hasShare = (this.#ofIngress.get(ingressKeyOf(location)) ?? 0) >= SHARE_OF_INGRESS;
+    if (!rows.has(labels) && this.#size < (hasShare ? SHARED_LABEL_SETS : MAX_LABEL_SETS)) {
+      this.#rows.set(key, rows.set(labels, new Float64Array(ROW_LENGTH)));
+      this.#count(location, 1);
+    }
+    return rows.get(labels);
+  }
+
+  #count(location: IngressLocation, amount: number): void {
+    this.#size += amount;
+    addCount(this.#ofIngress, ingressKeyOf(location), amount);
+  }
+}
+
+function countOf(row: Float64Array, { offset, bounds }: Histogram): number {
+  return row.subarray(offset, offset + bounds.length + 1).reduce((sum, count) => sum + count);
+}
+
+/** A histogram without observations has no series, as in ingress-nginx. */
+function histogramText(name: string, labels: string, row: Float64Array, histogram: Histogram): string {
+  const { offset, bounds } = histogram;
+  let [text, count] = ['', 0];
+  for (let bucket = 0; bucket <= bounds.length; bucket++) {
+    count += row[offset + bucket] ?? 0;
+    text += lineOf(`${name}_bucket`, `${labels},le="${bounds[bucket] ?? '+Inf'}"`, count);
+  }
+  text += lineOf(`${name}_sum`, labels, row[offset + bounds.length + 1] ?? 0);
+  return count === 0 ? '' : text + lineOf(`${name}_count`, labels, count);
+}
