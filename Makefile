@@ -29,7 +29,7 @@ test: build ## types, unit and golden tests, and an integration test of each fea
 	@$(RUN_TYPESCRIPT) hack/test.ts basic
 
 .PHONY: check
-check: install ## before a commit: types, lint and tests of changed files; BASE=commit
+check: build ## before a commit: types, lint and tests of changed files; BASE=commit
 	@npx --no-install tsx hack/check.ts
 
 .PHONY: lint
