@@ -69,7 +69,7 @@ const BY_REASON = {
   EndpointsFailing: degraded('Check the backend’s logs, and the health check in its policy.'),
   FilterNotFound: closed('Create or correct the TricksterFilter in the namespace of the route.'),
   FiltersDisabled: closed('Set the class parameter filters to true, or remove the filter.'),
-  HostnameConflict: closed(CONFLICT),
+  HostnameConflict: closed('Remove or change one of the two. Of two objects, the older one takes precedence.'),
   IdentityNotAvailable: closed('Move ExternalAuth from the backendRef to the filters of the rule.'),
   IgnoredSetting: ignored(
     'Remove the key from the ConfigMap, and use the replacement if the message names one.',
@@ -133,7 +133,7 @@ const BY_REASON = {
     ...closed('Free the port, add it to the gateway’s Service, or give the listener another port.'),
     standaloneFix: 'Free the port, or give the listener another port.',
   },
-  ProtocolConflict: closed(CONFLICT),
+  ProtocolConflict: closed('Move one of the two listeners to another port, or remove it.'),
   RefNotFound: closed('Correct the field in the message, or what it refers to.'),
   RefNotPermitted: closed('Add a ReferenceGrant in the namespace of the referenced object.'),
   Rejected: closed(FIELD),

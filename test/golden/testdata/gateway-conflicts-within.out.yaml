@@ -78,37 +78,37 @@ statuses:
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
-          - "Accepted False ProtocolConflict: Port 8080 is also used by listener b of Gateway infra/edge with a different protocol"
-          - "Conflicted True ProtocolConflict: Port 8080 is also used by listener b of Gateway infra/edge with a different protocol"
+          - "Accepted False ProtocolConflict: Port 8080 is also used by listener b of Gateway infra/edge with a different protocol, so neither is served"
+          - "Conflicted True ProtocolConflict: Port 8080 is also used by listener b of Gateway infra/edge with a different protocol, so neither is served"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False ProtocolConflict: Port 8080 is also used by listener b of Gateway infra/edge with a different protocol"
+          - "Programmed False ProtocolConflict: Port 8080 is also used by listener b of Gateway infra/edge with a different protocol, so neither is served"
         sockets: []
       - name: b
         supportedKinds: TCPRoute
         attachedRoutes: 0
         conditions:
-          - "Accepted False ProtocolConflict: Port 8080 is also used by listener a of Gateway infra/edge with a different protocol"
-          - "Conflicted True ProtocolConflict: Port 8080 is also used by listener a of Gateway infra/edge with a different protocol"
+          - "Accepted False ProtocolConflict: Port 8080 is also used by listener a of Gateway infra/edge with a different protocol, so neither is served"
+          - "Conflicted True ProtocolConflict: Port 8080 is also used by listener a of Gateway infra/edge with a different protocol, so neither is served"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False ProtocolConflict: Port 8080 is also used by listener a of Gateway infra/edge with a different protocol"
+          - "Programmed False ProtocolConflict: Port 8080 is also used by listener a of Gateway infra/edge with a different protocol, so neither is served"
         sockets: []
       - name: c
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
-          - "Accepted False HostnameConflict: Port 80 with hostname a.test is also used by listener d of Gateway infra/edge"
-          - "Conflicted True HostnameConflict: Port 80 with hostname a.test is also used by listener d of Gateway infra/edge"
+          - "Accepted False HostnameConflict: Port 80 with hostname a.test is also used by listener d of Gateway infra/edge, so neither is served"
+          - "Conflicted True HostnameConflict: Port 80 with hostname a.test is also used by listener d of Gateway infra/edge, so neither is served"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False HostnameConflict: Port 80 with hostname a.test is also used by listener d of Gateway infra/edge"
+          - "Programmed False HostnameConflict: Port 80 with hostname a.test is also used by listener d of Gateway infra/edge, so neither is served"
         sockets: []
       - name: d
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
-          - "Accepted False HostnameConflict: Port 80 with hostname a.test is also used by listener c of Gateway infra/edge"
-          - "Conflicted True HostnameConflict: Port 80 with hostname a.test is also used by listener c of Gateway infra/edge"
+          - "Accepted False HostnameConflict: Port 80 with hostname a.test is also used by listener c of Gateway infra/edge, so neither is served"
+          - "Conflicted True HostnameConflict: Port 80 with hostname a.test is also used by listener c of Gateway infra/edge, so neither is served"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False HostnameConflict: Port 80 with hostname a.test is also used by listener c of Gateway infra/edge"
+          - "Programmed False HostnameConflict: Port 80 with hostname a.test is also used by listener c of Gateway infra/edge, so neither is served"
         sockets: []
       - name: e
         supportedKinds: GRPCRoute, HTTPRoute
@@ -124,37 +124,37 @@ statuses:
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
-          - "Accepted False ProtocolConflict: Port 443 is also used by listener g of Gateway infra/edge with a different protocol"
-          - "Conflicted True ProtocolConflict: Port 443 is also used by listener g of Gateway infra/edge with a different protocol"
+          - "Accepted False ProtocolConflict: Port 443 is also used by listener g of Gateway infra/edge with a different protocol, so neither is served"
+          - "Conflicted True ProtocolConflict: Port 443 is also used by listener g of Gateway infra/edge with a different protocol, so neither is served"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False ProtocolConflict: Port 443 is also used by listener g of Gateway infra/edge with a different protocol"
+          - "Programmed False ProtocolConflict: Port 443 is also used by listener g of Gateway infra/edge with a different protocol, so neither is served"
         sockets: []
       - name: g
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
-          - "Accepted False ProtocolConflict: Port 443 is also used by listener f of Gateway infra/edge with a different protocol"
-          - "Conflicted True ProtocolConflict: Port 443 is also used by listener f of Gateway infra/edge with a different protocol"
+          - "Accepted False ProtocolConflict: Port 443 is also used by listener f of Gateway infra/edge with a different protocol, so neither is served"
+          - "Conflicted True ProtocolConflict: Port 443 is also used by listener f of Gateway infra/edge with a different protocol, so neither is served"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False ProtocolConflict: Port 443 is also used by listener f of Gateway infra/edge with a different protocol"
+          - "Programmed False ProtocolConflict: Port 443 is also used by listener f of Gateway infra/edge with a different protocol, so neither is served"
         sockets: []
       - name: h
         supportedKinds: TCPRoute
         attachedRoutes: 0
         conditions:
-          - "Accepted False HostnameConflict: Port 9000 is also used by listener i of Gateway infra/edge"
-          - "Conflicted True HostnameConflict: Port 9000 is also used by listener i of Gateway infra/edge"
+          - "Accepted False HostnameConflict: Port 9000 is also used by listener i of Gateway infra/edge, so neither is served"
+          - "Conflicted True HostnameConflict: Port 9000 is also used by listener i of Gateway infra/edge, so neither is served"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False HostnameConflict: Port 9000 is also used by listener i of Gateway infra/edge"
+          - "Programmed False HostnameConflict: Port 9000 is also used by listener i of Gateway infra/edge, so neither is served"
         sockets: []
       - name: i
         supportedKinds: TCPRoute
         attachedRoutes: 0
         conditions:
-          - "Accepted False HostnameConflict: Port 9000 is also used by listener h of Gateway infra/edge"
-          - "Conflicted True HostnameConflict: Port 9000 is also used by listener h of Gateway infra/edge"
+          - "Accepted False HostnameConflict: Port 9000 is also used by listener h of Gateway infra/edge, so neither is served"
+          - "Conflicted True HostnameConflict: Port 9000 is also used by listener h of Gateway infra/edge, so neither is served"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False HostnameConflict: Port 9000 is also used by listener h of Gateway infra/edge"
+          - "Programmed False HostnameConflict: Port 9000 is also used by listener h of Gateway infra/edge, so neither is served"
         sockets: []
       - name: j
         supportedKinds: TCPRoute
@@ -200,19 +200,19 @@ statuses:
         supportedKinds: TLSRoute
         attachedRoutes: 0
         conditions:
-          - "Accepted False HostnameConflict: Port 8443 with hostname n.test is also used by listener o of Gateway infra/edge"
-          - "Conflicted True HostnameConflict: Port 8443 with hostname n.test is also used by listener o of Gateway infra/edge"
+          - "Accepted False HostnameConflict: Port 8443 with hostname n.test is also used by listener o of Gateway infra/edge, so neither is served"
+          - "Conflicted True HostnameConflict: Port 8443 with hostname n.test is also used by listener o of Gateway infra/edge, so neither is served"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False HostnameConflict: Port 8443 with hostname n.test is also used by listener o of Gateway infra/edge"
+          - "Programmed False HostnameConflict: Port 8443 with hostname n.test is also used by listener o of Gateway infra/edge, so neither is served"
         sockets: []
       - name: o
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
-          - "Accepted False HostnameConflict: Port 8443 with hostname n.test is also used by listener n of Gateway infra/edge"
-          - "Conflicted True HostnameConflict: Port 8443 with hostname n.test is also used by listener n of Gateway infra/edge"
+          - "Accepted False HostnameConflict: Port 8443 with hostname n.test is also used by listener n of Gateway infra/edge, so neither is served"
+          - "Conflicted True HostnameConflict: Port 8443 with hostname n.test is also used by listener n of Gateway infra/edge, so neither is served"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False HostnameConflict: Port 8443 with hostname n.test is also used by listener n of Gateway infra/edge"
+          - "Programmed False HostnameConflict: Port 8443 with hostname n.test is also used by listener n of Gateway infra/edge, so neither is served"
         sockets: []
     attachedListenerSets: 0
   - object: Gateway infra/nothing-left
@@ -231,19 +231,19 @@ statuses:
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
-          - "Accepted False HostnameConflict: Port 81 with hostname * is also used by listener b of Gateway infra/nothing-left"
-          - "Conflicted True HostnameConflict: Port 81 with hostname * is also used by listener b of Gateway infra/nothing-left"
+          - "Accepted False HostnameConflict: Port 81 with hostname * is also used by listener b of Gateway infra/nothing-left, so neither is served"
+          - "Conflicted True HostnameConflict: Port 81 with hostname * is also used by listener b of Gateway infra/nothing-left, so neither is served"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False HostnameConflict: Port 81 with hostname * is also used by listener b of Gateway infra/nothing-left"
+          - "Programmed False HostnameConflict: Port 81 with hostname * is also used by listener b of Gateway infra/nothing-left, so neither is served"
         sockets: []
       - name: b
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
-          - "Accepted False HostnameConflict: Port 81 with hostname * is also used by listener a of Gateway infra/nothing-left"
-          - "Conflicted True HostnameConflict: Port 81 with hostname * is also used by listener a of Gateway infra/nothing-left"
+          - "Accepted False HostnameConflict: Port 81 with hostname * is also used by listener a of Gateway infra/nothing-left, so neither is served"
+          - "Conflicted True HostnameConflict: Port 81 with hostname * is also used by listener a of Gateway infra/nothing-left, so neither is served"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False HostnameConflict: Port 81 with hostname * is also used by listener a of Gateway infra/nothing-left"
+          - "Programmed False HostnameConflict: Port 81 with hostname * is also used by listener a of Gateway infra/nothing-left, so neither is served"
         sockets: []
     attachedListenerSets: 0
   - object: GatewayClass lab
@@ -251,18 +251,18 @@ statuses:
     conditions:
       - "Accepted True Accepted: The GatewayClass is accepted by this controller"
 events:
-  - "Warning Gateway infra/edge HostnameConflict: Listener c: Port 80 with hostname a.test is also used by listener d of Gateway infra/edge"
-  - "Warning Gateway infra/edge HostnameConflict: Listener d: Port 80 with hostname a.test is also used by listener c of Gateway infra/edge"
-  - "Warning Gateway infra/edge HostnameConflict: Listener h: Port 9000 is also used by listener i of Gateway infra/edge"
-  - "Warning Gateway infra/edge HostnameConflict: Listener i: Port 9000 is also used by listener h of Gateway infra/edge"
-  - "Warning Gateway infra/edge HostnameConflict: Listener n: Port 8443 with hostname n.test is also used by listener o of Gateway infra/edge"
-  - "Warning Gateway infra/edge HostnameConflict: Listener o: Port 8443 with hostname n.test is also used by listener n of Gateway infra/edge"
-  - "Warning Gateway infra/edge ProtocolConflict: Listener a: Port 8080 is also used by listener b of Gateway infra/edge with a different protocol"
-  - "Warning Gateway infra/edge ProtocolConflict: Listener b: Port 8080 is also used by listener a of Gateway infra/edge with a different protocol"
-  - "Warning Gateway infra/edge ProtocolConflict: Listener f: Port 443 is also used by listener g of Gateway infra/edge with a different protocol"
-  - "Warning Gateway infra/edge ProtocolConflict: Listener g: Port 443 is also used by listener f of Gateway infra/edge with a different protocol"
+  - "Warning Gateway infra/edge HostnameConflict: Listener c: Port 80 with hostname a.test is also used by listener d of Gateway infra/edge, so neither is served"
+  - "Warning Gateway infra/edge HostnameConflict: Listener d: Port 80 with hostname a.test is also used by listener c of Gateway infra/edge, so neither is served"
+  - "Warning Gateway infra/edge HostnameConflict: Listener h: Port 9000 is also used by listener i of Gateway infra/edge, so neither is served"
+  - "Warning Gateway infra/edge HostnameConflict: Listener i: Port 9000 is also used by listener h of Gateway infra/edge, so neither is served"
+  - "Warning Gateway infra/edge HostnameConflict: Listener n: Port 8443 with hostname n.test is also used by listener o of Gateway infra/edge, so neither is served"
+  - "Warning Gateway infra/edge HostnameConflict: Listener o: Port 8443 with hostname n.test is also used by listener n of Gateway infra/edge, so neither is served"
+  - "Warning Gateway infra/edge ProtocolConflict: Listener a: Port 8080 is also used by listener b of Gateway infra/edge with a different protocol, so neither is served"
+  - "Warning Gateway infra/edge ProtocolConflict: Listener b: Port 8080 is also used by listener a of Gateway infra/edge with a different protocol, so neither is served"
+  - "Warning Gateway infra/edge ProtocolConflict: Listener f: Port 443 is also used by listener g of Gateway infra/edge with a different protocol, so neither is served"
+  - "Warning Gateway infra/edge ProtocolConflict: Listener g: Port 443 is also used by listener f of Gateway infra/edge with a different protocol, so neither is served"
   - "Warning Gateway infra/edge TLSSecret: Listener l: No certificate covers l.test, so clients will reject the connection"
-  - "Warning Gateway infra/nothing-left HostnameConflict: Listener a: Port 81 with hostname * is also used by listener b of Gateway infra/nothing-left"
-  - "Warning Gateway infra/nothing-left HostnameConflict: Listener b: Port 81 with hostname * is also used by listener a of Gateway infra/nothing-left"
+  - "Warning Gateway infra/nothing-left HostnameConflict: Listener a: Port 81 with hostname * is also used by listener b of Gateway infra/nothing-left, so neither is served"
+  - "Warning Gateway infra/nothing-left HostnameConflict: Listener b: Port 81 with hostname * is also used by listener a of Gateway infra/nothing-left, so neither is served"
   - "Warning Gateway infra/nothing-left Rejected: The Gateway has no valid listener; see the listener conditions"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
