@@ -10,8 +10,8 @@ type Outcome = 'hit' | 'revalidation' | 'miss';
 /**
  * What a cache that was empty at the start would have saved.
  *
- * A few hot URLs carry most requests, so it would be chance whether the URL sample has them. But their outcome is easy
- * to forecast. So the forecast is summed over the random sample, and only its errors over the URL sample.
+ * The URL sample may miss the few URLs that get most requests, but their outcomes are easy to forecast. The estimate
+ * therefore sums the forecast over the random sample, and corrects it by the mispredictions in the URL sample.
  *
  * `hitRatio` includes successful revalidations, which save bytes, but no request.
  */
@@ -19,14 +19,18 @@ export function predict(traffic: RouteTraffic, scenario: Scenario, capacityBytes
   const isCacheable = (sample: TrafficSample): boolean => refusalUnder(scenario, sample) === '';
   const mayHit = hitForecast(traffic, scenario);
   const expected = traffic.atRandom.filter((one) => isCacheable(one) && !one.isReload && mayHit(one));
-  const errors = simulate(traffic.byUrl.filter(isCacheable), scenario, capacityBytes * traffic.urlRate)
+  const mispredictions = simulate(
+    traffic.byUrl.filter(isCacheable),
+    scenario,
+    capacityBytes * traffic.urlRate,
+  )
     .map(([sample, outcome]) => ({ sample, outcome, isExpected: mayHit(sample) }))
     .filter(
       ({ sample, outcome, isExpected }) => !sample.isReload && outcome !== (isExpected ? 'hit' : 'miss'),
     );
   const saved = (amountOf: (sample: TrafficSample) => number, outcomes: readonly Outcome[]): number => {
     const forecast = expected.reduce((sum, sample) => sum + amountOf(sample), 0);
-    const correction = errors.reduce(
+    const correction = mispredictions.reduce(
       (sum, { sample, outcome, isExpected }) =>
         sum + amountOf(sample) * (Number(outcomes.includes(outcome)) - Number(isExpected)),
       0,

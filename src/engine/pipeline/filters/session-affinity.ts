@@ -44,16 +44,16 @@ export class SessionAffinity implements Affinity {
     const nowMs = this.#options.now();
     const known = this.#sessionOf(exchange);
     if (!endpoint && this.#mayEndOtherSession(exchange, known)) return;
-    const where = placeOf(backendNameOf(backend.upstream.key), endpoint, known);
-    const isKept = known?.upstream === where.upstream && known.endpoint === where.endpoint;
+    const target = sessionTarget(backendNameOf(backend.upstream.key), endpoint, known);
+    const isKept = known?.upstream === target.upstream && known.endpoint === target.endpoint;
     if (isKept && !needsRenewal(this.#options.persistence, known, nowMs)) return;
     const createdAtMs = known?.createdAtMs ?? nowMs;
     const { rule, identity } = this.#options;
-    const session = { rule, ...(identity && { id: identity.id }), ...where, createdAtMs, usedAtMs: nowMs };
-    this.#give(exchange, head, session);
+    const session = { rule, ...(identity && { id: identity.id }), ...target, createdAtMs, usedAtMs: nowMs };
+    this.#setToken(exchange, head, session);
   }
 
-  #give(exchange: StepExchange, head: ResponseHead, session: Session): void {
+  #setToken(exchange: StepExchange, head: ResponseHead, session: Session): void {
     const { persistence, identity, tokens } = this.#options;
     const token = tokens.seal(session);
     if (persistence.type === 'cookie') {
@@ -126,7 +126,7 @@ export function hasBackend(rules: readonly HttpRule[], port: string): boolean {
 }
 
 /** A cache hit has no endpoint, so the session keeps the one that it has in this backend. */
-function placeOf(
+function sessionTarget(
   upstream: string,
   endpoint: StepExchange['endpoint'],
   known: Session | undefined,

@@ -7,9 +7,9 @@ const XN_FLAG_RFC2253 = 0x1110317;
 /** Reads the certificate that the client of the connection `ssl` presented. */
 export function readPeerCertificate(openssl: OpenSsl, ssl: number): PeerCertificate | undefined {
   const { c } = openssl;
-  const own = c.SSL_get0_peer_certificate(ssl);
-  if (own === 0) return undefined;
-  const raw = toDer(openssl, own);
+  const leaf = c.SSL_get0_peer_certificate(ssl);
+  if (leaf === 0) return undefined;
+  const raw = toDer(openssl, leaf);
   const { subject, subjectAltName = '' } = new X509Certificate(raw);
   // The chain as far as OpenSSL could build it, verified or not. Without a chain the count is -1.
   const chain = c.SSL_get0_verified_chain(ssl);
