@@ -130,7 +130,7 @@ roll_back() {
   [ "$(definitions)" = "$before" ]
 }
 
-# The pods still respond while they drain, and must refuse until they end.
+# The pods still respond while they drain, and must refuse until they end: with 404 if their class is deleted first.
 remove_gateway() {
   local before pods pod
   before=$(definitions)
@@ -140,7 +140,7 @@ remove_gateway() {
     for pod in $pods; do curl -s -m 2 -o /dev/null -w '%{http_code}\n' -H 'Host: staff.example.com' "http://$pod/" || true; done
   done | sort -u | tee "$STATE/statuses"
   grep -x 403 "$STATE/statuses"
-  [ -z "$(grep -vxE '000|403' "$STATE/statuses")" ]
+  [ -z "$(grep -vxE '000|403|404' "$STATE/statuses")" ]
   gateway_objects | kubectl wait --for delete --timeout 2m -f -
   uses_helm || kubectl wait --for delete --timeout 2m namespace/trickster-gateway
   [ "$(definitions)" = "$before" ]
