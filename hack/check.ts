@@ -1,6 +1,6 @@
 /** `make check`: types, and format, lint and unit tests of the files that differ from BASE (by default HEAD). */
 import { execFileSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { lstatSync } from 'node:fs';
 
 import { relatedTests } from './testing/related-tests.js';
 import { runMocha, summarize } from './testing/run-mocha.js';
@@ -14,10 +14,11 @@ function onFiles(name: string, command: readonly string[], files: readonly strin
   return files.length > 0 ? [{ name, command: [...command, ...files] }] : [];
 }
 
+// Prettier refuses a symbolic link, and a deleted file needs no check.
 const changed = [
   ...git('diff', '-z', '--name-only', process.env['BASE'] ?? 'HEAD'),
   ...git('ls-files', '-z', '--others', '--exclude-standard'),
-].filter((file) => existsSync(file));
+].filter((file) => lstatSync(file, { throwIfNoEntry: false })?.isFile() === true);
 const sources = changed.filter((file) => file.endsWith('.ts'));
 const tools = await runTools([
   ...onFiles('lint of streams and patterns', ['eslint', '--no-warn-ignored'], sources),
