@@ -1,4 +1,4 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { Contender } from '../contenders/contender.js';
@@ -18,9 +18,11 @@ function script(name: string, lines: readonly string[] = []): string {
   mkdirSync(BUILD, { recursive: true });
   const file = path.join(BUILD, `${name}.lua`);
   writeFileSync(
-    file,
+    `${file}.part`,
     ['wrk.headers["User-Agent"] = "Mozilla/5.0"', 'wrk.headers["Accept"] = "*/*"', ...lines].join('\n'),
   );
+  // The wrk of another lane may be reading the file, and would send plain GETs if it found it empty.
+  renameSync(`${file}.part`, file);
   return file;
 }
 
