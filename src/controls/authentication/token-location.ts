@@ -17,7 +17,7 @@ import {
   otherSpellings,
   removeEverySpelling,
 } from '../../engine/pipeline/exchange/message/field-spellings.js';
-import { isSameName } from '../../engine/base/http/header-names.js';
+import { isSameName } from '../../shared/formats/http/header-names.js';
 
 /** The token at a location, or undefined if there is none. */
 export function tokenAt(location: TokenLocation, request: RequestHead): string | undefined {

@@ -40,7 +40,7 @@ import { isVerifiedHeader } from '../../../engine/pipeline/exchange/authenticati
 import { PROXY_AUTHORIZATION } from '../../../engine/base/http/known-fields.js';
 import { fieldsForService } from '../../../engine/pipeline/exchange/authentication/credentials.js';
 import { setEverySpelling } from '../../../engine/pipeline/exchange/message/field-spellings.js';
-import { canonicalName, isAlias } from '../../../engine/base/http/header-names.js';
+import { canonicalName, isAlias } from '../../../shared/formats/http/header-names.js';
 import {
   correctDescription,
   describeRequest,

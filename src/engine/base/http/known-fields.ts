@@ -2,7 +2,7 @@
  * Numeric ids of the headers that the engine inspects, so that a received name is compared once and never
  * becomes a string. The ids are below 32, so a bit mask records which of them a message has.
  */
-import { canonicalName, isAlias } from './header-names.js';
+import { canonicalName, isAlias, SELECTOR_NAMES } from '../../../shared/formats/http/header-names.js';
 
 export const HOST = 1;
 export const CONTENT_LENGTH = 2;
@@ -130,19 +130,6 @@ export const NEVER_FORWARDED_NAMES: ReadonlySet<string> = new Set([
 
 /** Headers that only the gateway may set, so a client must not send them. */
 export const RESULT_NAMES: ReadonlySet<string> = new Set(['x-trickster-result', 'cache-status']);
-
-/**
- * Frameworks select another response by these request headers, often without `Vary`. They are therefore part of the cache
- * key when a client sends them.
- */
-export const SELECTOR_NAMES: ReadonlySet<string> = new Set(
-  `hx-boosted hx-history-restore-request hx-request hx-target hx-trigger hx-trigger-name next-router-prefetch
-  next-router-segment-prefetch next-router-state-tree next-url rsc turbo-frame x-envoy-original-host x-envoy-original-path
-  x-forwarded-prefix x-forwarded-scheme x-http-method x-http-method-override x-method-override x-middleware-prefetch
-  x-nextjs-data x-original-host x-original-uri x-original-url x-requested-with x-rewrite-url x-scheme`.split(
-    /\s+/,
-  ),
-);
 
 /** Whether codecs record this name for `Fields.unusualNames`. */
 export function isUnusual(name: string): boolean {

@@ -19,8 +19,7 @@ import { normalAuthority, normalTarget } from './normal-uri.js';
 import { type CacheKey, cacheKeyOf, RecentKeys } from '../stores/cache-key.js';
 import { fnv1a, fnv1aAfter } from '../../../shared/util/hash.js';
 import { anyNameTest, type NameTest } from '../../../shared/util/text/name-test.js';
-import { canonicalName } from '../../base/http/header-names.js';
-import { SELECTOR_NAMES } from '../../base/http/known-fields.js';
+import { canonicalName, SELECTOR_NAMES } from '../../../shared/formats/http/header-names.js';
 
 /** The number of hosts whose key prefixes are cached. */
 const KEPT_HOSTS = 1024;

@@ -19,7 +19,7 @@ import { FieldList } from '../exchange/message/fields.js';
 import { IdentityFields } from '../exchange/message/identity-fields.js';
 import type { CompiledControl } from './compiled-control.js';
 import { isForwardingHeader } from '../exchange/client-address/resolve-client.js';
-import { isSameName } from '../../base/http/header-names.js';
+import { isSameName } from '../../../shared/formats/http/header-names.js';
 
 /** An authenticator that sets identity headers. Its control may be replaced without recompiling the rule. */
 export interface IdentitySource {

@@ -5,7 +5,7 @@ import type { FastCgi } from '../../../shared/ir/upstream.js';
 import type { RequestSender } from '../../pipeline/exchange/backend/upstream.js';
 import type { RequestHead } from '../../pipeline/exchange/message/heads.js';
 import { PSEUDONYM } from '../../pipeline/exchange/message/own-fields.js';
-import { isAlias } from '../../base/http/header-names.js';
+import { isAlias } from '../../../shared/formats/http/header-names.js';
 
 /**
  * Converts a request to the meta-variables of RFC 3875 section 4.1, plus those that applications expect from web

@@ -37,7 +37,7 @@ import {
   setLifetime,
 } from './response-privacy.js';
 import type { MessageHost } from './sandbox.js';
-import { canonicalName } from '../../base/http/header-names.js';
+import { canonicalName } from '../../../shared/formats/http/header-names.js';
 
 /** What a call may add in headers and tags. Each counts 32 bytes more than its text, as in HTTP/2. */
 const MAX_ADDED_BYTES = 16_384;

@@ -10,7 +10,7 @@ import {
   valuesOfEverySpelling,
 } from '../../pipeline/exchange/message/field-spellings.js';
 import { isNotChecksum } from '../../pipeline/exchange/message/request-trailers.js';
-import { isAlias, isSameName } from '../../base/http/header-names.js';
+import { isAlias, isSameName } from '../../../shared/formats/http/header-names.js';
 
 /** Framing and connection headers belong to the codecs (RFC 9110 section 7.6.1). */
 const FRAMING: ReadonlySet<string> = new Set([

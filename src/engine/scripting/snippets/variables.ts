@@ -15,7 +15,7 @@ import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import { hostnameOf } from '../../pipeline/exchange/message/heads.js';
 import { newRequestId } from '../../pipeline/exchange/message/request-id.js';
 import { guardTrailers, valuesOfEverySpelling } from '../../pipeline/exchange/message/field-spellings.js';
-import { canonicalName } from '../../base/http/header-names.js';
+import { canonicalName } from '../../../shared/formats/http/header-names.js';
 
 /** What the variables are read from. */
 export interface VariableSources {

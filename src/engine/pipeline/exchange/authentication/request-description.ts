@@ -2,7 +2,7 @@
  * Describes the routed request to an authentication service. A service decides by these headers, so none of them may
  * keep a value of the client. Even a trusted proxy may pass on the client's `X-Forwarded-Host`.
  */
-import { canonicalName } from '../../../base/http/header-names.js';
+import { canonicalName } from '../../../../shared/formats/http/header-names.js';
 import type { StepExchange } from '../exchange.js';
 import { setEverySpelling } from '../message/field-spellings.js';
 import type { Fields } from '../message/fields.js';

@@ -1,6 +1,6 @@
 /** Reads and removes a request header in every spelling that a backend may accept. Names are passed in lower case. */
 import type { NameTest } from '../../../../shared/util/text/name-test.js';
-import { canonicalName, isAlias, isSameName } from '../../../base/http/header-names.js';
+import { canonicalName, isAlias, isSameName } from '../../../../shared/formats/http/header-names.js';
 import { isForged } from '../../../base/http/known-fields.js';
 import type { Fields } from './fields.js';
 

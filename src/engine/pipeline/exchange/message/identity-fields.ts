@@ -1,6 +1,6 @@
 import { removeEverySpelling } from './field-spellings.js';
 import type { Fields } from './fields.js';
-import { canonicalName } from '../../../base/http/header-names.js';
+import { canonicalName } from '../../../../shared/formats/http/header-names.js';
 
 export const CREDENTIAL_HEADERS: readonly string[] = ['authorization', 'cookie'];
 

@@ -2,7 +2,7 @@
  * A request trailer cannot carry what a header could not, because some servers merge trailers into the headers. Steps
  * record the names that they replace or decide by, and the trailers with those names are dropped here.
  */
-import { canonicalName, isSameName } from '../../../base/http/header-names.js';
+import { canonicalName, isSameName } from '../../../../shared/formats/http/header-names.js';
 import { isForged } from '../../../base/http/known-fields.js';
 import type { ExchangeState } from '../exchange-state.js';
 import { FieldList, type Fields } from './fields.js';

@@ -33,7 +33,7 @@ import { IdentityFields } from '../../exchange/message/identity-fields.js';
 import { fieldsForService } from '../../exchange/authentication/credentials.js';
 import { correctDescription } from '../../exchange/authentication/request-description.js';
 import { isNotChecksum } from '../../exchange/message/request-trailers.js';
-import { canonicalName } from '../../../base/http/header-names.js';
+import { canonicalName } from '../../../../shared/formats/http/header-names.js';
 
 const CHECK = '/envoy.service.auth.v3.Authorization/Check';
 /** The length of the flag and size prefix before each gRPC message. */

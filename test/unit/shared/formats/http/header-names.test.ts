@@ -4,8 +4,7 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { TOKEN } from '../../../../../src/engine/base/http/characters.js';
-import { isAlias, isSameName } from '../../../../../src/engine/base/http/header-names.js';
-import { SELECTOR_NAMES } from '../../../../../src/engine/base/http/known-fields.js';
+import { isAlias, isSameName, SELECTOR_NAMES } from '../../../../../src/shared/formats/http/header-names.js';
 
 describe('header names', () => {
   /** How lighttpd names a header's CGI variable. */

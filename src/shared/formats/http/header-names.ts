@@ -20,3 +20,16 @@ export function canonicalName(name: string): string {
 export function isSameName(a: string, b: string): boolean {
   return a.length === b.length && canonicalName(a) === canonicalName(b);
 }
+
+/**
+ * Frameworks select another response by these request headers, often without `Vary`. They are therefore part of the cache
+ * key when a client sends them.
+ */
+export const SELECTOR_NAMES: ReadonlySet<string> = new Set(
+  `hx-boosted hx-history-restore-request hx-request hx-target hx-trigger hx-trigger-name next-router-prefetch
+  next-router-segment-prefetch next-router-state-tree next-url rsc turbo-frame x-envoy-original-host x-envoy-original-path
+  x-forwarded-prefix x-forwarded-scheme x-http-method x-http-method-override x-method-override x-middleware-prefetch
+  x-nextjs-data x-original-host x-original-uri x-original-url x-requested-with x-rewrite-url x-scheme`.split(
+    /\s+/,
+  ),
+);
