@@ -1,5 +1,9 @@
 /** Finds and removes a token or key in a request. A header's prefix is compared without regard to case, as schemes are. */
-import { parameterNameOf, parameterValueOf } from '../../shared/formats/http/query-decoding.js';
+import {
+  mayBeReadAsVariable,
+  parameterNameOf,
+  parameterValueOf,
+} from '../../shared/formats/http/query-decoding.js';
 import { trimOws } from '../../shared/formats/http/white-space.js';
 import {
   cookieOf,
@@ -17,7 +21,6 @@ import {
   otherSpellings,
   removeEverySpelling,
 } from '../../engine/pipeline/exchange/message/field-spellings.js';
-import { isSameName } from '../../shared/formats/http/header-names.js';
 
 /** The token at a location, or undefined if there is none. */
 export function tokenAt(location: TokenLocation, request: RequestHead): string | undefined {
@@ -75,18 +78,23 @@ export function removeOtherTokens(location: TokenLocation, request: RequestHead,
   }
 }
 
-/** A value with another scheme is no token, and may be meant for the backend. */
+/** A backend may find a token behind any scheme. Its payload is a JSON object (RFC 7519 section 7.2). */
+function containsJwt(text: string): boolean {
+  const isObject = (part: string): boolean =>
+    Buffer.from(part, 'base64url').toString().trimStart().startsWith('{');
+  return text.split('.').slice(1).some(isObject);
+}
+
+/** Other credentials with another scheme stay, because they may be meant for the backend. */
 function removeOtherValues(
   fields: Fields,
   { name, prefix }: Extract<TokenLocation, { type: 'header' }>,
   verified: string,
 ): void {
   const values = fields.getAll(name);
-  const kept = values.filter(
-    (value) =>
-      withoutPrefix(value, prefix) === verified ||
-      !value.toLowerCase().startsWith(prefix.trim().toLowerCase()),
-  );
+  const isToken = (value: string): boolean =>
+    value.toLowerCase().startsWith(prefix.trim().toLowerCase()) || containsJwt(value.replace(verified, ''));
+  const kept = values.filter((value) => withoutPrefix(value, prefix) === verified || !isToken(value));
   if (kept.length === values.length) return;
   fields.remove(name);
   for (const value of kept) fields.add(name, value);
@@ -102,14 +110,6 @@ function removeOtherCookies(fields: Fields, name: string, verified: string): voi
   if (kept.length === pairs.length) return;
   fields.remove('cookie');
   if (kept.length > 0) fields.add('cookie', kept.join('; '));
-}
-
-/** PHP reads `access.token` and `access_token[]` as `access_token`, and ASP.NET ignores case. */
-function mayBeReadAsVariable(name: string, wanted: string): boolean {
-  const trimmed = name.trimStart();
-  return (
-    isSameName(trimmed.slice(0, wanted.length), wanted) && /^(?:$|[[\0])/.test(trimmed.slice(wanted.length))
-  );
 }
 
 /** Removes a query parameter from a path, however its name is encoded. */

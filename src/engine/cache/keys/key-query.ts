@@ -1,6 +1,11 @@
 import type { CachePolicy, KeyQuery } from '../../../shared/ir/cache-policy.js';
-import { decodeComponent } from '../../../shared/formats/http/query-decoding.js';
+import {
+  decodeComponent,
+  mayBeReadAsVariable,
+  parameterNameOf,
+} from '../../../shared/formats/http/query-decoding.js';
 import { type NameTest, nameTest } from '../../../shared/util/text/name-test.js';
+import { canonicalName, isSameName } from '../../../shared/formats/http/header-names.js';
 
 /** Matches a parameter's name as it was sent. Backends decode names, so escapes count neither there nor in the patterns. */
 export function parameterTest(patterns: readonly string[]): NameTest {
@@ -25,21 +30,36 @@ export class QueryChoice {
   readonly #isIncluding: boolean;
   readonly #isSorted: boolean;
   readonly #tests: readonly NameTest[];
+  readonly #names: readonly string[];
 
   constructor({ mode, names, isSorted }: KeyQuery) {
     this.#isIncluding = mode === 'include';
     this.#isSorted = isSorted;
     this.#tests = names.map((name) => parameterTest([name]));
+    this.#names = names.map(decodeComponent);
   }
 
   /** Returns `name=value` for each selected parameter as it was sent, in the same order for equivalent requests. */
   of(query: string): readonly string[] {
     const pairs = query.split('&').filter((pair) => pair !== '');
-    // Each named parameter is listed with all its values. The order of names in the request does not matter.
-    if (this.#isIncluding)
-      return this.#tests.flatMap((isMeant) => sortedByName(pairs.filter((pair) => isMeant(nameOf(pair)))));
     const rest = pairs.filter((pair) => !this.#tests.some((isMeant) => isMeant(nameOf(pair))));
-    return this.#isSorted ? sortedByName(rest) : rest;
+    if (!this.#isIncluding) return this.#isSorted ? sortedByName(rest) : rest;
+    // If a backend may take another parameter for a named one, their order decides which value it reads.
+    if (rest.some((pair) => this.#resemblesName(pair)))
+      return pairs.filter(
+        (pair) => this.#resemblesName(pair) || this.#tests.some((isMeant) => isMeant(nameOf(pair))),
+      );
+    // Each named parameter is listed with all its values. The order of names in the request does not matter.
+    return this.#tests.flatMap((isMeant) => sortedByName(pairs.filter((pair) => isMeant(nameOf(pair)))));
+  }
+
+  #resemblesName(pair: string): boolean {
+    const name = parameterNameOf(pair).trimStart();
+    return this.#names.some((listed) =>
+      listed.endsWith('*')
+        ? isSameName(name.slice(0, listed.length - 1), listed.slice(0, -1))
+        : mayBeReadAsVariable(name, listed),
+    );
   }
 }
 
@@ -91,9 +111,9 @@ function sortedByName(pairs: readonly string[]): readonly string[] {
   const spellings = new Map<string, string>();
   const named = pairs.map((pair) => {
     const spelling = nameOf(pair);
-    const decoded = decodeComponent(spelling);
-    const name = spellings.get(decoded) ?? spelling;
-    spellings.set(decoded, name);
+    const variable = canonicalName(decodeComponent(spelling));
+    const name = spellings.get(variable) ?? spelling;
+    spellings.set(variable, name);
     return { pair, name };
   });
   named.sort((a, b) => (a.name === b.name ? 0 : a.name < b.name ? -1 : 1));

@@ -4,6 +4,7 @@
  * much as a parameter, so whatever a client has sent is decoded here.
  */
 import { escapeHighBytes } from './paths.js';
+import { isSameName } from './header-names.js';
 
 const TAIL = '%[89ab][\\da-f]';
 /** The escapes of one character in UTF-8 (RFC 3629 section 4). */
@@ -41,6 +42,17 @@ export function decodeComponent(raw: string): string {
 export function parameterNameOf(pair: string): string {
   const equals = pair.indexOf('=');
   return decodeComponent(equals < 0 ? pair : pair.slice(0, equals));
+}
+
+/**
+ * Whether a backend may take a decoded name for `wanted`. PHP reads `user.id` and `user_id[]` as `user_id`, and ASP.NET
+ * ignores case.
+ */
+export function mayBeReadAsVariable(name: string, wanted: string): boolean {
+  const trimmed = name.trimStart();
+  return (
+    isSameName(trimmed.slice(0, wanted.length), wanted) && /^(?:$|[[\0])/.test(trimmed.slice(wanted.length))
+  );
 }
 
 /** The decoded value of `name=value`, or `''` if it has none. */
