@@ -8,11 +8,13 @@ import {
   guardTrailers,
   valuesOfEverySpelling,
 } from '../../engine/pipeline/exchange/message/field-spellings.js';
+import { isSameName } from '../../shared/formats/http/header-names.js';
 
 /** Denies requests by their headers. */
 export class HeaderGuard implements CompiledControl {
   readonly #key: string;
   readonly #denied: readonly (readonly [name: string, patterns: PatternSet])[];
+  readonly #isDenied = (name: string): boolean => this.#denied.some(([denied]) => isSameName(denied, name));
 
   constructor({ key, deny }: HeaderAcl) {
     this.#key = key;
@@ -21,8 +23,8 @@ export class HeaderGuard implements CompiledControl {
 
   admit(exchange: StepExchange & Pick<AuthExchange, 'credentials'>): StepOutcome {
     const { request, credentials } = exchange;
+    guardTrailers(request.fields, this.#isDenied);
     for (const [name, patterns] of this.#denied) {
-      guardTrailers(request.fields, name);
       const values =
         name === 'host'
           ? [request.hostname]

@@ -5,11 +5,8 @@ import { queryParam } from '../../engine/pipeline/routing/query-string.js';
 import { KEY_HEADER, WITH_SCHEME } from '../authentication/api-key/config.js';
 import { withoutPrefix } from '../authentication/token-location.js';
 import { fieldsWith } from '../../engine/pipeline/exchange/authentication/credentials.js';
-import {
-  guardTrailers,
-  valuesOfEverySpelling,
-} from '../../engine/pipeline/exchange/message/field-spellings.js';
 import type { Fields } from '../../engine/pipeline/exchange/message/fields.js';
+import { guardHeader, otherSpellings } from '../../engine/pipeline/exchange/message/field-spellings.js';
 
 /** Extracts the rate limit key of a request, or `''` if the request lacks it. */
 export type RequestKey = (exchange: LimitExchange, request: Snapshot) => string;
@@ -56,11 +53,17 @@ function headerKey(name: string): RequestKey {
     headerValue(exchange, fieldsWith(name, exchange.request, undefined, fields), name) ?? '';
 }
 
-/** A backend may read any of several different values, so such a request is counted by its address. */
-function headerValue(exchange: LimitExchange, fields: Fields, name: string): string | undefined {
-  guardTrailers(exchange.request.fields, name);
-  const values = valuesOfEverySpelling(fields, name);
-  return values.every((value) => value === values[0]) ? values[0] : `\n${clientNetwork(exchange)}`;
+/** Returns the first value of any spelling. The backend gets no other value of the client, which would not be counted. */
+function headerValue({ request }: LimitExchange, fields: Fields, name: string): string | undefined {
+  const spelling = fields.has(name)
+    ? name
+    : (otherSpellings(fields, name).find((one) => fields.has(one)) ?? name);
+  guardHeader(request.fields, spelling);
+  const [first, ...others] = request.fields.getAll(spelling);
+  const isFromStep = request.fields.replacedNames?.includes(name) === true;
+  if (first !== undefined && name !== 'cookie' && !isFromStep && others.some((value) => value !== first))
+    request.fields.set(spelling, first);
+  return fields.get(spelling);
 }
 
 /** The limit counts before authentication has moved a key out of `Authorization`. */

@@ -4,10 +4,7 @@ import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/
 import type { Captures } from '../../engine/pipeline/exchange/route/path-captures.js';
 import { CONTINUE, RESPONDED, type StepOutcome } from '../../engine/pipeline/exchange/steps/step-outcome.js';
 import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
-import {
-  removeEverySpelling,
-  valuesOfEverySpelling,
-} from '../../engine/pipeline/exchange/message/field-spellings.js';
+import { removeEverySpelling } from '../../engine/pipeline/exchange/message/field-spellings.js';
 import type { RequestHead } from '../../engine/pipeline/exchange/message/heads.js';
 import { toFieldValue, toPathLiteral, toQueryLiteral } from '../../engine/pipeline/filters/literal.js';
 import {
@@ -168,7 +165,7 @@ function headerEdit(how: string, [header = '', ...words]: readonly string[]): Ed
       fields.set(name, [...fields.getAll(name), first].join(', '));
       return;
     }
-    const values = how === 'replace' ? valuesOfEverySpelling(fields, name) : undefined;
+    const values = how === 'replace' ? fields.getAll(name) : undefined;
     removeEverySpelling(fields, name);
     if (how === 'set') fields.add(name, first);
     else if (values && values.length > 0)

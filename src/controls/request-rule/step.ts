@@ -12,10 +12,7 @@ import { queryParam } from '../../engine/pipeline/routing/query-string.js';
 import { RequestRewriter } from '../request-rewriter/step.js';
 import { Template } from '../request-rewriter/template.js';
 import type { RequestRule, RequestRuleContent, RuleInput, RuleOutcome } from './config.js';
-import {
-  guardTrailers,
-  valuesOfEverySpelling,
-} from '../../engine/pipeline/exchange/message/field-spellings.js';
+import { guardHeader } from '../../engine/pipeline/exchange/message/field-spellings.js';
 
 /** Tests whether an input matches, and provides the groups that a pattern captured. */
 interface RuleMatch {
@@ -121,8 +118,8 @@ function readerOf(
       return ({ path, queryStart }) => queryParam(path, name, queryStart + 1);
     case 'header':
       return ({ fields }) => {
-        guardTrailers(fields, name);
-        return valuesOfEverySpelling(fields, name.toLowerCase())[0];
+        guardHeader(fields, name.toLowerCase());
+        return fields.get(name.toLowerCase());
       };
   }
 }

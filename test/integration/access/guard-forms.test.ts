@@ -11,7 +11,7 @@ function read(lines: readonly string[], url: string): string {
     name?.toLowerCase() === 'cookie' ? value.split('; ').map((pair) => pair.split('=')) : [],
   );
   return [...pairs, ...cookies, ...new URL(url, 'http://app').searchParams]
-    .filter(([name = '']) => /^(?:(?:x|user)[^a-z\d]role|x[^a-z\d]other|content-digest)$/i.test(name))
+    .filter(([name = '']) => /^(?:(?:x|user)[^a-z\d]role|x\.other|x-last|content-digest)$/i.test(name))
     .map(([, value]) => value)
     .join();
 }
@@ -59,7 +59,7 @@ describeOverProtocols('every guard with every form of a name', function (protoco
           )({
             headers: [['X.Other', 'dotted']],
             trailers: [
-              ['X-Other', 'trailing'],
+              ['X-Last', 'trailing'],
               ['Content-Digest', 'digest'],
             ],
           });

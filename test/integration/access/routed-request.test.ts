@@ -71,6 +71,7 @@ describe('the description of a request', function () {
   const FORGED = {
     'x-forwarded-host': 'forged.test',
     'x-forwarded-server': 'forged.test',
+    'x-forwarded-prefix': '/forged',
     'x-forwarded-uri': '/forged',
     'x-original-uri': '/forged',
     'x.original.uri': '/forged',
@@ -162,6 +163,16 @@ describe('the headers that a backend gets', function () {
   });
   fixture.route('both');
   fixture.traffic('both', { nginx: { locationSnippet: 'proxy_set_header X_A 1; proxy_set_header X-A 2;' } });
+  const READERS = {
+    snippet: { nginx: { locationSnippet: 'if ($http_x_internal != "1") { return 403; }' } },
+    replace: { requestRewriter: [['header', 'replace', 'X-Internal', 'a', 'b']] },
+    copy: { nginx: { locationSnippet: 'proxy_set_header X_Key $http_x_key;' } },
+    limit: { rateLimits: [{ keys: ['header:X-Key'], limit: 1, window: '24h' }] },
+  };
+  for (const [name, policy] of Object.entries(READERS)) {
+    fixture.route(name);
+    fixture.traffic(name, policy);
+  }
   fixture.route('tokens');
   const tokenFrom = ['cookie:token', 'query:token', 'header:Authorization'];
   fixture.traffic('tokens', {
@@ -197,6 +208,33 @@ describe('the headers that a backend gets', function () {
       .and.not.have.property('x.a');
   });
 
+  it('are not made from an alias, which a proxy in front may have let through', async () => {
+    const headers = { 'x.internal': '1' };
+    expect((await fixture.send({ host: 'snippet.test', headers })).status).to.equal(403);
+    expect(await seenBy('replace', '/', Object.entries(headers))).not.to.have.any.keys(
+      'x-internal',
+      'x.internal',
+    );
+  });
+
+  it('keep a header that a snippet copies to its alias', async () => {
+    expect(await seenBy('copy', '/', [['X-Key', '1']])).to.include({ 'x-key': '1', x_key: '1' });
+  });
+
+  it('have only the value that a rate limit has counted, in whichever spelling', async () => {
+    expect(
+      await seenBy('limit', '/', [
+        ['X_Key', 'a'],
+        ['X.Key', 'b'],
+      ]),
+    )
+      .to.include({ x_key: 'a' })
+      .and.not.have.property('x.key');
+    expect(
+      (await fixture.send({ host: 'limit.test', headers: { 'x-key': 'a', x_key: 'c' } })).status,
+    ).to.equal(429);
+  });
+
   it("have no alias of the listener's header for the client address", async () => {
     const headers: [string, string][] = [
       ['CF-Connecting-IP', '192.0.2.1'],
@@ -220,6 +258,8 @@ describe('the headers that a backend gets', function () {
     const twice: [string, string][] = [
       ['Authorization', 'Bearer other'],
       ['Authorization', 'bearer\tother'],
+      ['Authorization', await issuer.sign({ sub: 'admin' })],
+      ['Authorization', `JWT ${await issuer.sign({ sub: 'admin' })}`],
     ];
     expect(
       await seenBy('tokens', '/?token[]=other&a=1&TOKEN=other', [

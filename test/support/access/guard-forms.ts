@@ -42,10 +42,16 @@ const PARAMETER_FORMS: Readonly<Record<string, Form>> = {
   'a parameter that is repeated with an escape': { query: 'user_role=user&user%5frole=admin' },
 };
 
-const TOKEN_FORMS: Readonly<Record<string, Form>> = {
-  ...HEADER_FORMS,
+const VARIABLE_FORMS: Readonly<Record<string, Form>> = {
   ...PARAMETER_FORMS,
   'a parameter with a dot': { query: 'user.role=admin' },
+  'a parameter that is repeated with a dot': { query: 'user_role=user&user.role=admin' },
+  'a parameter in upper case': { query: 'USER_ROLE=admin' },
+};
+
+const TOKEN_FORMS: Readonly<Record<string, Form>> = {
+  ...HEADER_FORMS,
+  ...VARIABLE_FORMS,
   'a cookie': { headers: [['Cookie', 'user_role=admin']] },
   'a cookie with a dot': { headers: [['Cookie', 'a=1; user.role=admin']] },
 };
@@ -69,6 +75,7 @@ interface Guard {
 }
 
 const AUTH = { name: 'auth', port: 80 };
+const CHECK = { name: 'check', port: 80 };
 const issuer = new TestIssuer();
 const BEARER: Lines = [['Authorization', `Bearer ${await issuer.sign({ sub: 'ann' })}`]];
 const PASSWORD: Lines = Object.entries(passwordOf('ann'));
@@ -85,6 +92,13 @@ const modifier = (requestHeaderModifier: object): Guard => ({
 const externalAuth = (settings: object): Guard => ({
   kind: 'removes',
   filters: [{ type: 'ExternalAuth', externalAuth: settings }],
+});
+/** The Service `check` denies the role `admin`. It reads only the usual spelling, and the client has a role of its own. */
+const checks = (guard: Partial<Guard>): Guard => ({
+  ...guard,
+  kind: 'denies',
+  status: 403,
+  headers: [['X-Role', 'user']],
 });
 const denyHeader = (name: string): Guard => ({
   kind: 'denies',
@@ -108,6 +122,11 @@ export const GUARDS: Readonly<
     ),
   ],
   'auth-request': [
+    checks({ policy: { authentication: { service: { backendRef: CHECK } } } }),
+    checks({
+      policy: { authentication: { service: { backendRef: CHECK, cache: { key: ['header:X-Role'] } } } },
+    }),
+    checks({ policy: { authentication: { service: { backendRef: CHECK, requestHeaders: ['X-Role'] } } } }),
     removes({ authentication: { service: { backendRef: AUTH, responseHeaders: ['X-Role'] } } }),
     removes({ authentication: { service: { backendRef: AUTH, responseHeaders: ['X_Role'] } } }),
     removes({ authentication: { service: { backendRef: AUTH, credentialHeaders: ['X-Role'] } } }),
@@ -122,9 +141,9 @@ export const GUARDS: Readonly<
     caches({ key: { headers: ['X_Role'] } }),
     caches({}, { path: '/vary' }),
     caches({ bypass: { headers: ['X-Role'] } }),
-    caches({ key: { query: { mode: 'Include', names: ['user_role'] } } }, { forms: PARAMETER_FORMS }),
-    caches({ key: { query: { mode: 'Include', names: ['user%5Frole'] } } }, { forms: PARAMETER_FORMS }),
-    caches({ cacheKeyParams: ['user_role'] }, { forms: PARAMETER_FORMS }),
+    caches({ key: { query: { mode: 'Include', names: ['user_role'] } } }, { forms: VARIABLE_FORMS }),
+    caches({ key: { query: { mode: 'Include', names: ['user%5Frole'] } } }, { forms: VARIABLE_FORMS }),
+    caches({ cacheKeyParams: ['user_role'] }, { forms: VARIABLE_FORMS }),
     { kind: 'removes', cache: { strip: { query: ['user_*'] } }, forms: PARAMETER_FORMS },
     { kind: 'removes', cache: { requestHeaders: { 'X-Role': 'user' } } },
   ],
@@ -134,6 +153,7 @@ export const GUARDS: Readonly<
   'digest-auth': 'owns its header as basic-auth does',
   'error-pages': 'sends its headers to another Service; routed-request.test.ts checks them',
   'external-auth': [
+    checks(externalAuth({ protocol: 'HTTP', backendRef: CHECK, http: { allowedHeaders: ['X-Role'] } })),
     externalAuth({ protocol: 'HTTP', backendRef: AUTH, http: { allowedResponseHeaders: ['X-Role'] } }),
     {
       ...externalAuth({ protocol: 'GRPC', backendRef: { name: 'grpc', port: 80 }, grpc: {} }),
@@ -259,6 +279,11 @@ export class GuardedGateway extends AccessFixture {
 
   override start(): Promise<void> {
     this.service('auth', (_request, response) => response.end());
+    this.service('check', ({ headers }, response) =>
+      response
+        .writeHead(headers['x-role']?.includes('admin') === true ? 403 : 200, { 'content-length': 0 })
+        .end(),
+    );
     this.service('grpc', (request, response) => {
       const message = encodeVerdict({ okResponse: { headers: [headerOf('x-role', 'user')] } });
       request.resume().on('end', () => {

@@ -32,6 +32,7 @@ import {
   type AuthOutcome,
   callAuthService,
   type Delivery,
+  guardCheckedHeaders,
   selectHeaders,
   serviceUserOf,
   stripperOf,
@@ -145,6 +146,7 @@ export class ServiceAuthenticator implements Authenticator {
 
   async authenticate(exchange: SnippetExchange): Promise<Verdict> {
     const { snippet, key } = this.#options;
+    guardCheckedHeaders(exchange.request.fields, this.#requestHeaders);
     const run = snippet && new AuthSnippetRun(snippet, key, exchange, this.#claimsOf(exchange));
     const outcome =
       run?.status === undefined ? await this.#responseFor(exchange, run) : decidedBySnippet(run.status);
@@ -355,7 +357,6 @@ function detailOf(failure: AuthOutcome): string {
   return 'detail' in failure ? failure.detail : `returned status ${String(failure.status)}`;
 }
 
-/** What a query says about the client's request. */
 /** Relays the service's own response, except for a 304, which would make the client use its cache. */
 function refusal({ status, fields, body }: ServiceResponse): Verdict {
   return {

@@ -17,10 +17,7 @@ import { directivesOf } from '../../pipeline/exchange/caching/cache-directives.j
 import { isIdentified } from '../../pipeline/exchange/exchange-record.js';
 import type { BackendEntry, FilterExchange } from '../../pipeline/exchange/exchange.js';
 import { cookieOf } from '../../pipeline/exchange/message/cookies.js';
-import {
-  removeEverySpelling,
-  valuesOfEverySpelling,
-} from '../../pipeline/exchange/message/field-spellings.js';
+import { guardHeader, removeEverySpelling } from '../../pipeline/exchange/message/field-spellings.js';
 import { FieldList, type Fields } from '../../pipeline/exchange/message/fields.js';
 import { toFieldValue } from '../../pipeline/filters/literal.js';
 import { isForged } from '../../base/http/known-fields.js';
@@ -296,7 +293,8 @@ export class FilterCall implements MessageHost {
   #readHeader(name: string): string | undefined {
     const { request, history } = this.#subject;
     history?.watcher?.note(request.fields, name);
-    return joinValues(name, valuesOfEverySpelling(request.fields, name));
+    guardHeader(request.fields, name);
+    return valueOf(request.fields, name);
   }
 
   #identityProblem(name: string): string | undefined {
@@ -315,7 +313,7 @@ export class FilterCall implements MessageHost {
     const fields = this.response?.fields;
     // Only a filter that has tampered with the API gets here without a response.
     if (!fields) return undefined;
-    if (operation === OPERATION.get) return joinValues(name, fields.getAll(name));
+    if (operation === OPERATION.get) return valueOf(fields, name);
     if (operation === OPERATION.list) return listOf(fields);
     const problem = this.#fieldProblem(name, value);
     if (problem !== undefined) return problem;
@@ -427,7 +425,8 @@ function hostOf({ scheme, authority }: FilterSubject['client']): string {
   return authority.toLowerCase().replace(scheme === 'https' ? /:443$/ : /:80$/, '');
 }
 
-function joinValues(name: string, values: readonly string[]): string | undefined {
+function valueOf(fields: Fields, name: string): string | undefined {
+  const values = fields.getAll(name);
   return values.length < 2 ? values[0] : values.join(name === 'cookie' ? '; ' : ', ');
 }
 

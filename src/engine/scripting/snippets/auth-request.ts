@@ -28,6 +28,7 @@ import { IdentityFields } from '../../pipeline/exchange/message/identity-fields.
 import {
   type AuthOutcome,
   callAuthService,
+  guardCheckedHeaders,
   replacing,
   serviceUserOf,
   stripperOf,
@@ -73,6 +74,7 @@ export class SnippetAuthenticator implements Authenticator {
   async #authorize(path: string, selection: Selection): Promise<Verdict> {
     const { state, settings } = selection;
     const { exchange } = state;
+    guardCheckedHeaders(exchange.request.fields);
     const outcome = await this.#subrequest(path, selection, false);
     if (exchange.closed) return CLIENT_LEFT;
     const { status } = outcome;

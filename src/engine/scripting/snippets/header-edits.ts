@@ -4,11 +4,7 @@ import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import type { RequestHead } from '../../pipeline/exchange/message/heads.js';
 import type { SnippetState } from './snippet-state.js';
 import { toHeaderText } from './uri-text.js';
-import {
-  guardTrailers,
-  removeEverySpelling,
-  valuesOfEverySpelling,
-} from '../../pipeline/exchange/message/field-spellings.js';
+import { guardTrailers, removeEverySpelling } from '../../pipeline/exchange/message/field-spellings.js';
 import { isNotChecksum } from '../../pipeline/exchange/message/request-trailers.js';
 import { isAlias, isSameName } from '../../../shared/formats/http/header-names.js';
 
@@ -58,7 +54,7 @@ export function editHeaders(
 
 /** Returns whether the header was present. */
 function removeHeader(fields: Fields, name: string, isRequest: boolean): boolean {
-  const isPresent = isRequest ? valuesOfEverySpelling(fields, name).length > 0 : fields.has(name);
+  const isPresent = fields.has(name);
   if (isRequest) removeEverySpelling(fields, name);
   else fields.remove(name);
   return isPresent;

@@ -14,8 +14,8 @@ import { cookiePairsOf } from '../../pipeline/exchange/message/cookies.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import { hostnameOf } from '../../pipeline/exchange/message/heads.js';
 import { newRequestId } from '../../pipeline/exchange/message/request-id.js';
-import { guardTrailers, valuesOfEverySpelling } from '../../pipeline/exchange/message/field-spellings.js';
 import { canonicalName } from '../../../shared/formats/http/header-names.js';
+import { guardHeader } from '../../pipeline/exchange/message/field-spellings.js';
 
 /** What the variables are read from. */
 export interface VariableSources {
@@ -133,13 +133,10 @@ const FAMILIES: Readonly<
     // nginx compares the name with hyphens replaced, so one that has a hyphen matches no header.
     if (name.includes('-')) return undefined;
     if (name === 'upgrade') return exchange.request.upgrade;
-    const header = canonicalName(name);
     const { fields } = exchange.request;
-    guardTrailers(fields, header);
-    const source = isAdmitted && isIdentity(exchange, header) ? fields : requestFields;
-    const values = valuesOfEverySpelling(source, header);
-    // A step may have set the header with underscores.
-    return (values.length > 0 ? values : source.getAll(name)).join(header === 'cookie' ? '; ' : ', ');
+    const source = isAdmitted && isIdentity(exchange, canonicalName(name)) ? fields : requestFields;
+    guardHeader(fields, spellingIn(source, name));
+    return headerIn(source, name);
   },
   sent_http_: (name, { response }) => response && headerIn(response.sent, name),
   upstream_cookie_: (name, { response }) =>
@@ -168,9 +165,15 @@ function readLocation(name: string, field: GeoField, { exchange, response }: Var
 }
 
 function headerIn(fields: Fields, variable: string): string | undefined {
-  const name = variable.replaceAll('_', '-');
+  const name = spellingIn(fields, variable);
   if (name === 'set-cookie') return fields.get(name);
-  return fields.getAll(fields.has(name) ? name : variable).join(', ');
+  return fields.getAll(name).join(name === 'cookie' ? '; ' : ', ');
+}
+
+/** A variable stands for the header with hyphens, or else for the one with underscores. */
+function spellingIn(fields: Fields, variable: string): string {
+  const name = canonicalName(variable);
+  return !fields.has(name) && fields.has(variable) ? variable : name;
 }
 
 /** Variable names are not case-sensitive, so cookie names are not either. */

@@ -15,7 +15,9 @@ import { removeCookies } from '../message/cookies.js';
 import type { Fields } from '../message/fields.js';
 import type { RequestHead } from '../message/heads.js';
 import type { IdentityFields } from '../message/identity-fields.js';
-import { removeEverySpelling } from '../message/field-spellings.js';
+import { guardHeader, guardTrailers, removeEverySpelling } from '../message/field-spellings.js';
+import { canonicalName } from '../../../../shared/formats/http/header-names.js';
+import { repeatsHeader } from '../message/request-trailers.js';
 
 /** How long a service may take by default. */
 export const AUTH_TIMEOUT_MS = 10_000;
@@ -76,6 +78,20 @@ export function serviceUserOf(
   const user = userHeader === undefined ? '' : (response.get(userHeader.toLowerCase()) ?? '');
   const isAuthorizationVerified = credentials?.headers.some((name) => name.toLowerCase() === 'authorization');
   return { user, principal: user === '' ? '' : `service ${user}`, isAuthorizationVerified };
+}
+
+/**
+ * Keeps from the backend whatever could replace a header that a service checks: another spelling, or a trailer.
+ *
+ * @param names the headers that the service gets. Default: all.
+ */
+export function guardCheckedHeaders(fields: Fields, names?: Iterable<string>): void {
+  const aliased = fields
+    .unusualNames()
+    .map(canonicalName)
+    .filter((name) => fields.has(name));
+  for (const name of names ?? aliased) guardHeader(fields, name.toLowerCase());
+  if (!names) guardTrailers(fields, repeatsHeader);
 }
 
 /** The headers with these names, as alternating names and values. */

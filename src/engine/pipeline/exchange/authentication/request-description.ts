@@ -47,6 +47,8 @@ const DESCRIPTIONS: ReadonlyMap<string, Description> = new Map(
   }),
 );
 
+const PREFIX = 'x-forwarded-prefix';
+
 /** Sets the named headers of an authentication request. */
 export function describeRequest(fields: Fields, request: RoutedRequest, names: readonly string[]): void {
   setEverySpelling(
@@ -64,4 +66,6 @@ export function correctDescription(fields: Fields, exchange: StepExchange): void
     if (DESCRIPTIONS.has(canonical) && replacedNames?.includes(name) !== true) copied.add(canonical);
   });
   describeRequest(fields, exchange, [...copied]);
+  // The routed request has no prefix.
+  if (replacedNames?.includes(PREFIX) !== true) fields.remove(PREFIX);
 }

@@ -1,8 +1,7 @@
 /** Reads and removes a request header in every spelling that a backend may accept. Names are passed in lower case. */
-import type { NameTest } from '../../../../shared/util/text/name-test.js';
 import { canonicalName, isAlias, isSameName } from '../../../../shared/formats/http/header-names.js';
 import { isForged } from '../../../base/http/known-fields.js';
-import type { Fields } from './fields.js';
+import type { Fields, TrailerTest } from './fields.js';
 
 const NONE: readonly string[] = [];
 
@@ -33,10 +32,14 @@ export function valuesOfEverySpelling(fields: Fields, name: string): readonly st
   return values;
 }
 
-/** Removes a request header in every spelling, and keeps it out of the request's trailers. */
+/**
+ * Removes a request header in every spelling, and keeps it out of the request's trailers. `X-A` stays if a step has read
+ * it and then replaces `X_A`, as `proxy_set_header X_A $http_x_a` does.
+ */
 export function removeEverySpelling(fields: Fields, name: string): void {
   fields.remove(name);
-  for (const other of otherSpellings(fields, name)) fields.remove(other);
+  for (const other of otherSpellings(fields, name))
+    if (isAlias(other) || fields.guardedNames?.has(other) !== true) fields.remove(other);
   (fields.replacedNames ??= []).push(name);
 }
 
@@ -46,8 +49,26 @@ export function setEverySpelling(fields: Fields, headers: readonly (readonly [st
   for (const [name, value] of headers) fields.set(name, value);
 }
 
-/** Keeps the names that a step decides by out of the request's trailers, which arrive after the decision. */
-export function guardTrailers(fields: Fields, names: string | NameTest): void {
-  const guarded = (fields.guardedNames ??= []);
-  if (!guarded.includes(names)) guarded.push(names);
+/**
+ * Records that a step decides by exactly this header. The backend then gets neither its other spellings nor a trailer of
+ * that name. The step must not read those spellings instead, because a proxy in front may vouch for this one alone.
+ */
+export function guardHeader(fields: Fields, name: string): void {
+  (fields.guardedNames ??= new Set()).add(name);
+}
+
+/** Keeps the matching names out of the request's trailers, which arrive after a step has decided. */
+export function guardTrailers(fields: Fields, isGuarded: TrailerTest): void {
+  (fields.guardedNames ??= new Set()).add(isGuarded);
+}
+
+/** Removes the spellings of guarded headers that no step has read or set. Call it once all request steps have run. */
+export function removeUnreadSpellings(fields: Fields): void {
+  const { guardedNames, replacedNames } = fields;
+  if (!guardedNames) return;
+  for (const name of guardedNames) {
+    if (typeof name !== 'string') continue;
+    for (const other of otherSpellings(fields, name))
+      if (!guardedNames.has(other) && replacedNames?.includes(other) !== true) fields.remove(other);
+  }
 }

@@ -1,4 +1,3 @@
-import type { NameTest } from '../../../../shared/util/text/name-test.js';
 import { isUnusual } from '../../../base/http/known-fields.js';
 import { latin1Write } from '../../../base/text/latin1.js';
 import { checkRoom } from '../../../transport/copy-bytes.js';
@@ -18,8 +17,8 @@ import { checkRoom } from '../../../transport/copy-bytes.js';
 export interface Fields {
   /** The request headers that steps have set or removed, even if the client did not send them. */
   replacedNames: string[] | undefined;
-  /** The other request headers that steps have decided by. See `guardTrailers`. */
-  guardedNames: (string | NameTest)[] | undefined;
+  /** The other request headers that steps have decided by. See `guardHeader` and `guardTrailers`. */
+  guardedNames: Set<string | TrailerTest> | undefined;
   /** The first value, or undefined. */
   get(name: string): string | undefined;
   /** Every value, in order. */
@@ -65,6 +64,9 @@ export interface Fields {
    */
   writeHttp1(target: Buffer, offset: number): number;
 }
+
+/** Whether a trailer with this name is dropped from a request with these headers. */
+export type TrailerTest = (name: string, headers: Fields) => boolean;
 
 /** A set of lower-case header names that are looked up together. Create it once. */
 export class FieldNames {
@@ -339,7 +341,7 @@ export class FieldList implements Fields {
   withRecordsOf(source: Fields, unusualNames: readonly string[] | undefined): this {
     this.receivedUnusualNames = unusualNames;
     this.replacedNames = source.replacedNames?.slice();
-    this.guardedNames = source.guardedNames?.slice();
+    this.guardedNames = source.guardedNames && new Set(source.guardedNames);
     return this;
   }
 

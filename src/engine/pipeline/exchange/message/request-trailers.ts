@@ -6,6 +6,7 @@ import { canonicalName, isSameName } from '../../../../shared/formats/http/heade
 import { isForged } from '../../../base/http/known-fields.js';
 import type { ExchangeState } from '../exchange-state.js';
 import { FieldList, type Fields } from './fields.js';
+import { valuesOfEverySpelling } from './field-spellings.js';
 
 /** RFC 9530, its predecessors, and the trailers of S3 uploads. */
 const CHECKSUM = /^(?:(?:content-|repr-)?digest|content-md5|x-amz-(?:checksum-[a-z\d]+|trailer-signature))$/;
@@ -13,6 +14,11 @@ const CHECKSUM = /^(?:(?:content-|repr-)?digest|content-md5|x-amz-(?:checksum-[a
 /** Matches the trailers to drop if a step chooses names at run time, so that any name may be guarded. */
 export function isNotChecksum(name: string): boolean {
   return !CHECKSUM.test(name);
+}
+
+/** Matches the trailers that could replace one of the request's headers. */
+export function repeatsHeader(name: string, headers: Fields): boolean {
+  return isNotChecksum(name) && valuesOfEverySpelling(headers, canonicalName(name)).length > 0;
 }
 
 /** Returns the trailers that the backend may get. Call it once all request steps have run. */
@@ -34,7 +40,7 @@ function isGuarded(
   return (
     isForged(name, false) ||
     [clientAddressHeader, ...replacedNames, ...guardedNames].some((guard) =>
-      typeof guard === 'string' ? isSameName(guard, name) : guard(name),
+      typeof guard === 'string' ? isSameName(guard, name) : guard(name, request.fields),
     ) ||
     [rule?.guards, listenerGuards].some(
       (guards) => guards?.isIdentityHeader(canonical) === true || guards?.isCredentialHeader?.(canonical),

@@ -17,6 +17,7 @@ import { isLooping, readCdnLoop, writeCdnLoop } from '../message/cdn-loop.js';
 import { CpuLimitExceeded, cpuMeter } from '../../../../shared/util/cpu-meter.js';
 import { type MirrorCopy, MirrorQueue, type QueuedMirror } from '../mirror-queue.js';
 import { PROXY_AUTHORIZATION } from '../../../base/http/known-fields.js';
+import { removeUnreadSpellings } from '../message/field-spellings.js';
 
 const RULE_STEPS = 0;
 const BACKEND_STEPS = 1;
@@ -234,6 +235,7 @@ export class RequestStages {
     if (this.#stage === BACKEND_STEPS) {
       if (exchange.backend && !this.#runSteps(exchange.backend.requestSteps)) return;
       this.#stage = ADMITTED;
+      removeUnreadSpellings(exchange.request.fields);
       writeCdnLoop(exchange.request.fields, exchange.cdnLoop);
       if (!this.#admitChecked()) return;
     }

@@ -21,7 +21,7 @@ import {
 import { checkWithBody } from './forwarded-body.js';
 import { isForwardable, forwardableNames } from './forwardable-fields.js';
 import { writeCdnLoop } from '../../exchange/message/cdn-loop.js';
-import { AUTH_TIMEOUT_MS } from '../../exchange/authentication/auth-service.js';
+import { AUTH_TIMEOUT_MS, guardCheckedHeaders } from '../../exchange/authentication/auth-service.js';
 import {
   type Admission,
   type Authenticator,
@@ -69,6 +69,7 @@ export class GrpcAuthorization implements Authenticator {
     body: Buffer | undefined,
   ): Promise<Verdict> {
     const { cdnLoop, rule } = exchange;
+    guardCheckedHeaders(exchange.request.fields, this.#filter.allowedRequestHeaders);
     const message = framed(
       encodeCheckRequest(exchange, this.#allowedHeaders(envoyFields(exchange, request)), body, request),
     );

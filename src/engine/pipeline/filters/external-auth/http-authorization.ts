@@ -7,12 +7,11 @@ import type { UpstreamTarget } from '../../exchange/backend/upstream.js';
 import { authorized, denied, failed } from './authorization-outcome.js';
 import { checkWithBody } from './forwarded-body.js';
 import { forwardableNames } from './forwardable-fields.js';
-import { callAuthService } from '../../exchange/authentication/auth-service.js';
+import { callAuthService, guardCheckedHeaders } from '../../exchange/authentication/auth-service.js';
 import type { Authenticator, Verdict } from '../../exchange/authentication/authenticator.js';
 import { IdentityFields } from '../../exchange/message/identity-fields.js';
 import { fieldsForService } from '../../exchange/authentication/credentials.js';
 import { correctDescription } from '../../exchange/authentication/request-description.js';
-import { guardTrailers } from '../../exchange/message/field-spellings.js';
 
 /** Calls an HTTP service. 200 allows the request, and any other response goes to the client. */
 export class HttpAuthorization implements Authenticator {
@@ -66,10 +65,9 @@ export class HttpAuthorization implements Authenticator {
 
   #fieldsFor(exchange: AuthExchange, request: Fields, body: Buffer | undefined): FieldList {
     const fields = new FieldList();
-    for (const name of this.#requestHeaders) {
-      guardTrailers(exchange.request.fields, name);
+    guardCheckedHeaders(exchange.request.fields, this.#requestHeaders);
+    for (const name of this.#requestHeaders)
       for (const value of request.getAll(name)) fields.add(name, value);
-    }
     correctDescription(fields, exchange);
     if (body) fields.add('content-length', String(body.length));
     return fields;
