@@ -344,8 +344,8 @@ export class GatewayProcess {
     const { ingress } = kubernetes;
     if (ingress.nginxMetrics)
       this.#nginx = new NginxMetrics(this.#container.get(TOKENS.Engine), registry, ingress);
-    const isMovable = this.#movablePorts?.metrics === true;
-    const metricsPort = await openMetricsPort(this.#container, metrics, isMovable, this.#nginx);
+    const fallsBackIfInUse = this.#movablePorts?.metrics === true;
+    const metricsPort = await openMetricsPort(this.#container, metrics, fallsBackIfInUse, this.#nginx);
     this.#endpoints.push(metricsPort);
     this.ports = { management: managementPort.port, metrics: metricsPort.port };
   }

@@ -69,7 +69,7 @@ export async function openManagementPort(
   const server = await ManagementServer.listen({
     address: options.address,
     port: options.port,
-    isMovable: state.isPortMovable,
+    fallsBackIfInUse: state.isPortMovable,
     advice: portAdvice('mgmt'),
     open: (address, responder) => openThreadedPort(address, responder, container.get(TOKENS.Logger)),
     handlers: {
@@ -115,7 +115,7 @@ export async function openManagementPort(
 export function openMetricsPort(
   container: Container,
   { address, port }: MetricsOptions,
-  isMovable: boolean,
+  fallsBackIfInUse: boolean,
   nginx: NginxMetrics | undefined,
 ): Promise<ManagementServer> {
   const metrics = container.get(TOKENS.Metrics);
@@ -124,7 +124,7 @@ export function openMetricsPort(
   return ManagementServer.listen({
     address,
     port,
-    isMovable,
+    fallsBackIfInUse,
     advice: portAdvice('metrics'),
     handlers: { '/metrics': async () => ({ status: 200, contentType, body: await metrics.text(), ...rest }) },
   });

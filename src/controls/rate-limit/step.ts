@@ -126,9 +126,9 @@ export class RateGuard implements CompiledControl {
   respond(exchange: LimitExchange, head: ResponseHead): void {
     if (exchange.rateLimit === '') return;
     head.fields.addBlock(this.#policyField);
-    if (exchange.rateLimit === PUBLISHED) return;
+    if (exchange.hasRateLimitHeader) return;
     head.fields.add('ratelimit', exchange.rateLimit);
-    exchange.rateLimit = PUBLISHED;
+    exchange.hasRateLimitHeader = true;
   }
 
   #keyOf(exchange: LimitExchange, request: Snapshot): CountKey {
@@ -235,9 +235,6 @@ export class RateGuard implements CompiledControl {
     return Object.assign(failure, { waitMs });
   }
 }
-
-/** Marks that the first of several limits has already reported the remaining quota of all of them. */
-const PUBLISHED = ' ';
 
 function secondsOf(ms: number): number {
   return Math.max(1, Math.ceil(ms / 1000));

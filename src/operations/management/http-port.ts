@@ -31,7 +31,7 @@ export interface PortAddress {
   /** 0 lets the system choose. */
   readonly port: number;
   /** If the port is in use, the system chooses one on {@link FALLBACK_ADDRESS}. */
-  readonly isMovable?: boolean | undefined;
+  readonly fallsBackIfInUse?: boolean | undefined;
 }
 
 export interface HttpPort {
@@ -48,7 +48,7 @@ export const FALLBACK_ADDRESS = '127.0.0.1';
 const MAX_FORM_BYTES = 1024 * 1024;
 
 export async function openHttpPort(
-  { address, port, isMovable }: PortAddress,
+  { address, port, fallsBackIfInUse }: PortAddress,
   responder: Responder<string | Uint8Array>,
 ): Promise<HttpPort> {
   const server = createServer((request, response) => {
@@ -57,7 +57,7 @@ export async function openHttpPort(
   try {
     await once(server.listen({ port, ...(address !== '' && { host: address }) }), 'listening');
   } catch (error) {
-    if (isMovable !== true || !hasCode(error, 'EADDRINUSE')) throw error;
+    if (fallsBackIfInUse !== true || !hasCode(error, 'EADDRINUSE')) throw error;
     return openHttpPort({ address: FALLBACK_ADDRESS, port: 0 }, responder);
   }
   return {

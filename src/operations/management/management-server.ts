@@ -110,14 +110,14 @@ export class ManagementServer {
   static async listen({
     address,
     port,
-    isMovable,
+    fallsBackIfInUse,
     advice,
     open = openHttpPort,
     ...paths
   }: ManagementServerOptions): Promise<ManagementServer> {
     try {
       return new ManagementServer(
-        await open({ address, port, isMovable }, (request) => replyTo(paths, request)),
+        await open({ address, port, fallsBackIfInUse }, (request) => replyTo(paths, request)),
       );
     } catch (cause) {
       const problem = `cannot listen on ${address === '' ? '*' : address}:${port}: ${messageOf(cause)}`;

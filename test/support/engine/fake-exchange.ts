@@ -52,6 +52,7 @@ export class FakeExchange implements Exchange {
   cacheResult = '';
   cdnLoop = '';
   rateLimit = '';
+  hasRateLimitHeader = false;
   charges: Exchange['charges'];
   errorPages: ErrorPages | undefined;
   trace: TraceContext | undefined = undefined;

@@ -89,6 +89,8 @@ export interface StepExchange extends ReceivedRequest, CpuAccount, ChargedReques
 export interface LimitExchange extends StepExchange {
   /** The remaining quota of the request's rate limits, as the value of `RateLimit`. */
   rateLimit: string;
+  /** The first of several limits has already added `rateLimit` to the response. */
+  hasRateLimitHeader: boolean;
   /** The rate limits that count the request only if it causes a backend request. */
   quota?: BackendQuota | undefined;
   /** The status sent to the client, or 0. */

@@ -84,6 +84,7 @@ export class HttpExchange implements ExchangeState, InboundExchange {
   filterEffects: Exchange['filterEffects'] = undefined;
   cdnLoop = '';
   rateLimit = '';
+  hasRateLimitHeader = false;
   quota: BackendQuota | undefined = undefined;
   charges: RateCharge | undefined = undefined;
   errorPages: ErrorPages | undefined = undefined;
@@ -438,7 +439,10 @@ export class HttpExchange implements ExchangeState, InboundExchange {
     const { shed } = this;
     // A rate-limit error has its own headers. Drop the `RateLimit` values of the other limits that the
     // request passed.
-    if (failure.cause === 'rate-limited') this.rateLimit = '';
+    if (failure.cause === 'rate-limited') {
+      this.rateLimit = '';
+      this.hasRateLimitHeader = false;
+    }
     // If the queue rejected the fetch, send its 503 and headers, which tell the client when to retry. The
     // cache would otherwise report a failed revalidation as 504.
     this.response.refuse(shed ? failureOf(shed.cause, shed.reason, { fields: shed.shedFields }) : failure);
