@@ -3,7 +3,7 @@
  * new address never did. Clocks, tokens and canaries vary at the old address too, so they cause no report. Neither do
  * failures, unless only the new address has them.
  */
-import { type Observation, resourceOf } from './observation.js';
+import { JSON_FIELD, type Observation } from './observation.js';
 import type { ProbeRequest } from './requests.js';
 
 /** In the order of the report. */
@@ -25,7 +25,10 @@ export interface Comparison {
   readonly isInformative: boolean;
   /** Why the request is neither the same nor different. */
   readonly doubt: 'rate-limit' | 'failures' | undefined;
-  readonly oldStatus: string | undefined;
+  /** The first response of the old address. */
+  readonly old: Observation | undefined;
+  /** No body came twice, so the bodies could not be compared as a whole. */
+  readonly hasVaryingBody: boolean;
 }
 
 type Side = 'old' | 'new';
@@ -44,6 +47,9 @@ const TURNS = ['old', 'new', 'new', 'old', 'old', 'new', 'old', 'new', 'old', 'n
  * the 24 after those. A backend that fails at the same rate behind both does that for fewer than one URL in 10,000.
  */
 const INTERMITTENT = { failures: 8, news: 32, olds: 24 } as const;
+
+/** If the new address refuses only some requests, a canary may serve the others. The old address gets this many to show it. */
+const CANARY_SAMPLES = 100;
 
 /** The responses of both addresses to one request. */
 class Trial {
@@ -99,7 +105,8 @@ export async function compareRequest(request: ProbeRequest, sample: Sampler): Pr
     isServed: isCompared && request.method === 'GET' && trial.isServed,
     isInformative: isCompared && trial.olds.some(dependsOnRoute),
     doubt: doubtOf(trial, isUndecided),
-    oldStatus: trial.olds[0]?.status,
+    old: trial.olds[0],
+    hasVaryingBody: trial.isServed && hasVaryingBody(trial),
   };
 }
 
@@ -114,7 +121,14 @@ async function constantDifference(request: ProbeRequest, trial: Trial): Promise<
       : undefined;
     if (trial.isRateLimited || (news.length > 0 && !difference)) break;
   }
-  return difference;
+  if (difference?.level !== 'opened' || news.every((one) => openedAccess(olds, [one]))) return difference;
+  await trial.takeWhile('old', CANARY_SAMPLES, () => openedAccess(olds, news) !== undefined);
+  return openedAccess(olds, news);
+}
+
+function hasVaryingBody({ olds, news }: Trial): boolean {
+  const before = new Set(olds.map(({ fields }) => fields['body']));
+  return before.size > 1 && !news.some(({ fields }) => before.has(fields['body']));
 }
 
 /**
@@ -172,11 +186,20 @@ function openedAccess(olds: Samples, news: Samples): Difference | undefined {
   const after = news.find(
     (one) =>
       isSuccess(one) ||
+      refusals.every((refusal) => skipsCertificate(refusal, one)) ||
       (isDenied && one.isLocalRedirect === true) ||
       (one.status === '401' && refusals.every(({ status }) => status === '403')) ||
       (isMissing(one) && !one.isFromProxy && !refusals.some(isMissing)),
   );
   return after && { level: 'opened', fields: ['status'], before, after };
+}
+
+/** Whether the old address refused a client for its missing certificate, and the new one lets it reach a login or a backend. */
+function skipsCertificate(before: Observation, after: Observation): boolean {
+  if (before.requestsCertificate !== true || !/^(?:3..|40[13])$/.test(after.status)) return false;
+  if (after.requestsCertificate === true)
+    return /^(?:400|no response)$/.test(before.status) && after.status === '401';
+  return after.status !== before.status || after.fields['location'] !== before.fields['location'];
 }
 
 function changedFields(olds: Samples, news: Samples): Difference | undefined {
@@ -188,14 +211,15 @@ function changedFields(olds: Samples, news: Samples): Difference | undefined {
   const names = all.every(({ fields }) => fields['status'] === before.fields['status'])
     ? Object.keys({ ...before.fields, ...after.fields })
     : ['status', ...(all.some(({ status }) => status === 'no response') ? [] : ['certificate'])];
-  const fields = names.filter((name) => {
+  const changed = names.filter((name) => {
     const oldValues = new Set(olds.map((one) => one.fields[name]));
     const newValues = news.map((one) => one.fields[name]);
     // A value that varies, such as a policy with a nonce, can still be lost.
     const isDecisive = oldValues.size === 1 || newValues.every((value) => value === undefined);
     return isDecisive && !newValues.some((value) => oldValues.has(value));
   });
-  if (fields.length === 0) return undefined;
+  if (changed.length === 0) return undefined;
+  const fields = [...new Set(changed.map((name) => (name.startsWith(JSON_FIELD) ? 'body' : name)))];
   return { level: breaksClients(fields, before, after) ? 'fails' : 'differs', fields, before, after };
 }
 
@@ -205,22 +229,4 @@ function breaksClients(fields: readonly string[], before: Observation, after: Ob
     (fields.includes('certificate') &&
       (before.fields['certificate'] === 'valid' || after.fields['certificate'] === 'not for this name'))
   );
-}
-
-/** A redirect to an HTTPS page that does not exist, or is forbidden, is as good as that 404 or 403. */
-export function withoutRedirectsToRefusals(comparisons: readonly Comparison[]): readonly Comparison[] {
-  const refusals = new Set(
-    comparisons
-      .filter(({ request }) => request.url.protocol === 'https:' && !request.isHandshake)
-      .filter(({ oldStatus }) => oldStatus === '403' || oldStatus === '404')
-      .map(({ request, oldStatus = '' }) => `${oldStatus} ${resourceOf(request.url)}`),
-  );
-  return comparisons.map((one) => {
-    const { url } = one.request;
-    const sides = one.difference ? [one.difference.before, one.difference.after] : [];
-    const isHarmless =
-      sides.some(({ isHttpsRedirect }) => isHttpsRedirect === true) &&
-      sides.some(({ status }) => refusals.has(`${status} ${resourceOf(url)}`));
-    return isHarmless ? { ...one, difference: undefined } : one;
-  });
 }

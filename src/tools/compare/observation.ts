@@ -18,12 +18,21 @@ export interface Observation {
   readonly isLocalRedirect?: boolean;
   /** An earlier attempt got a 503. */
   readonly followsFailure?: boolean;
+  readonly requestsCertificate?: boolean;
+  /** `Strict-Transport-Security` over HTTPS, whatever the status. */
+  readonly hsts?: string | undefined;
 }
+
+/** Starts the name of a field that holds one value of a JSON body. */
+export const JSON_FIELD = 'body.';
+const MAX_JSON_FIELDS = 200;
+const EXPOSE_HEADERS = 'access-control-expose-headers';
 
 const CORS_HEADERS = ['origin', 'credentials', 'methods', 'headers'].map(
   (name) => `access-control-allow-${name}`,
 );
-const SECURITY_HEADERS = [
+const PAGE_HEADERS = [
+  'content-disposition',
   'content-security-policy',
   'cross-origin-embedder-policy',
   'cross-origin-opener-policy',
@@ -32,6 +41,7 @@ const SECURITY_HEADERS = [
   'referrer-policy',
   'x-content-type-options',
   'x-frame-options',
+  'x-robots-tag',
 ];
 /** Each proxy has short error pages of its own. A longer one is a custom page. */
 const MAX_DEFAULT_PAGE_BYTES = 1000;
@@ -40,11 +50,13 @@ const MAX_DEFAULT_PAGE_BYTES = 1000;
 const MIN_COMPRESSED_BYTES = 256;
 
 export function observe(request: ProbeRequest, response: ProbeResponse | ProbeFailure): Observation {
+  const { requestsCertificate = false } = response;
   if ('error' in response)
     return {
       status: 'no response',
       fields: { status: 'no response' },
       isFromProxy: true,
+      requestsCertificate,
     };
   const { headers, certificate, followsFailure = false } = response;
   const status = response.status >= 500 ? '5xx' : String(response.status);
@@ -53,7 +65,7 @@ export function observe(request: ProbeRequest, response: ProbeResponse | ProbeFa
     status,
     certificate,
     ...location,
-    ...headerFields(request.url, response),
+    ...headerFields(request, response),
     ...bodyFields(request, response),
   };
   return {
@@ -62,6 +74,8 @@ export function observe(request: ProbeRequest, response: ProbeResponse | ProbeFa
     isFromProxy: String(headers['proxy-status']).includes('error='),
     ...redirect,
     followsFailure,
+    requestsCertificate,
+    hsts: request.url.protocol === 'https:' ? listIn(headers, 'strict-transport-security') : undefined,
   };
 }
 
@@ -96,7 +110,7 @@ function corsFields({ method }: ProbeRequest, fields: Observation['fields']): Ob
   const { status = '' } = fields;
   const isSuccess = status.startsWith('2');
   const isAllowed = isSuccess && fields['access-control-allow-origin'] !== undefined;
-  const names = CORS_HEADERS.slice(0, method === 'OPTIONS' ? undefined : 2);
+  const names = method === 'OPTIONS' ? CORS_HEADERS : [...CORS_HEADERS.slice(0, 2), EXPOSE_HEADERS];
   return {
     status: isSuccess ? '2xx' : status,
     ...(isAllowed && Object.fromEntries(names.map((name) => [name, fields[name]]))),
@@ -108,19 +122,30 @@ export function resourceOf({ hostname, pathname }: URL): string {
   return hostname + unescape(pathname).replace(/\/$/, '');
 }
 
-function headerFields(url: URL, { status, headers }: ProbeResponse): Observation['fields'] {
-  const listOf = (name: string): string | undefined =>
-    headers[name]
-      ?.toString()
-      .toLowerCase()
-      .split(/[\s,;]+/)
-      .sort()
-      .join(',');
+function listIn(headers: ProbeResponse['headers'], name: string): string | undefined {
+  return headers[name]
+    ?.toString()
+    .toLowerCase()
+    .split(/[\s,;]+/)
+    .sort()
+    .join(',');
+}
+
+function headerFields(
+  { url, method }: ProbeRequest,
+  { status, headers }: ProbeResponse,
+): Observation['fields'] {
+  const listOf = (name: string): string | undefined => listIn(headers, name);
   return {
-    challenge: headers['www-authenticate']?.replace(/, ?charset="?utf-8"?/i, ''),
+    // Without `auth-realm`, the realm is empty in ingress-nginx and `Restricted` in the gateway.
+    challenge: headers['www-authenticate']
+      ?.replace(/, ?charset="?utf-8"?/i, '')
+      .replace('realm=""', 'realm="Restricted"'),
     cookies: headers['set-cookie']?.map(withoutValue).sort().join(' | '),
-    ...Object.fromEntries(SECURITY_HEADERS.map((name) => [name, headers[name]?.toString()])),
+    ...Object.fromEntries(PAGE_HEADERS.map((name) => [name, headers[name]?.toString()])),
     ...Object.fromEntries(CORS_HEADERS.map((name) => [name, listOf(name)])),
+    ...(method === 'GET' &&
+      'access-control-allow-origin' in headers && { [EXPOSE_HEADERS]: listOf(EXPOSE_HEADERS) }),
     // Browsers ignore this header beside a wildcard origin.
     ...(headers['access-control-allow-origin'] === '*' && { 'access-control-allow-credentials': undefined }),
     // Browsers ignore HSTS over HTTP, and learn it from any one response of a host.
@@ -162,8 +187,28 @@ function bodyFields(
     ...(body !== undefined && {
       title: /<title[^<>]{0,200}>([^<]{0,200})/i.exec(body)?.[1],
       body: hash('sha256', body),
+      ...jsonFields(body),
     }),
   };
+}
+
+/** Each value is a field of its own, so that a timestamp hides no other value. Echoed request headers name the proxy. */
+function jsonFields(body: string): Observation['fields'] {
+  const values: [string, unknown][] = [];
+  try {
+    values.push([JSON_FIELD, JSON.parse(body)]);
+  } catch {
+    // Any other body, and a truncated one, is compared only as a whole.
+  }
+  // The loop also visits the values that it appends.
+  for (const [path, value] of values) {
+    if (typeof value !== 'object' || value === null) continue;
+    for (const [key, member] of Object.entries(value).slice(0, MAX_JSON_FIELDS - values.length))
+      if (!/^headers$/i.test(key)) values.push([`${path}/${key}`, member]);
+  }
+  return Object.fromEntries(
+    values.flatMap(([path, value]) => (typeof value === 'object' ? [] : [[path, JSON.stringify(value)]])),
+  );
 }
 
 function deliveryFields(headers: ProbeResponse['headers'], body = ''): Observation['fields'] {

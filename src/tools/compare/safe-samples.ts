@@ -5,7 +5,7 @@
 import { samplesOf, samplesUpTo } from '../diff/probes.js';
 
 /** The end of a path that was made up to reach what lies below a prefix. */
-export const MADE_UP = /other\d*$/;
+export const MADE_UP = /(?:other){1,8}\d*$/;
 
 /** An escaped character, or a set of characters with its quantifier. */
 const TOKEN = /\\[^dDwWsS]|(\[(?:\\.|[^\\\]])*\]?|\\[dDwWsS]|\.)([*+?]|\{\d+(?:,\d*)?\})?\??/g;

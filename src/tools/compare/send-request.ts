@@ -15,6 +15,8 @@ export interface ProbeResponse {
   /** Decompressed, in Latin-1. Undefined for a stream, whose length depends on when reading stops. */
   readonly body: string | undefined;
   readonly certificate?: string | undefined;
+  /** The server asked for a client certificate in the handshake. */
+  readonly requestsCertificate?: boolean;
   /** The IP address and port that responded. */
   readonly peer?: string;
   /** Set if an earlier attempt got a 503, which may have been a failure instead of a rate limit. */
@@ -25,6 +27,7 @@ export interface ProbeFailure {
   /** A code such as `ECONNREFUSED`, which has no text of the peer. */
   readonly error: string;
   readonly isConnected: boolean;
+  readonly requestsCertificate?: boolean;
 }
 
 const TIMEOUT_MS = 5000;
@@ -54,6 +57,7 @@ export async function sendRequest(
   let socket: Socket = connect({ ...peer, noDelay: true }).on('error', () => undefined);
   let isConnected = false;
   let certificate: string | undefined;
+  let requestsCertificate = false;
   try {
     await once(socket, 'connect', { signal });
     isConnected = true;
@@ -70,6 +74,8 @@ export async function sendRequest(
       socket = secure.on('error', () => undefined);
       await once(secure, 'secureConnect', { signal });
       certificate = validityOf(secure, name);
+      // A client learns the server's signature algorithms only from a CertificateRequest (RFC 8446 section 4.3.2).
+      requestsCertificate = secure.getSharedSigalgs().length > 0;
     }
     const response = await exchange(socket, request, path, signal);
     const body = await readBody(response);
@@ -79,6 +85,7 @@ export async function sendRequest(
       headers: response.headers,
       body: timeout.aborted ? undefined : body,
       certificate,
+      requestsCertificate,
       peer: reached,
     };
   } catch (error) {
@@ -86,6 +93,7 @@ export async function sendRequest(
     return {
       error: timeout.aborted ? `no response within ${TIMEOUT_MS / 1000} s` : codeOf(error),
       isConnected,
+      requestsCertificate,
     };
   } finally {
     socket.destroy();

@@ -1,10 +1,6 @@
 /** The result of `compare`. It has no bodies, queries, cookie values or redirect paths, because those may be secret. */
-import {
-  type Comparison,
-  type Difference,
-  LEVELS,
-  withoutRedirectsToRefusals,
-} from '../../compare/compare-request.js';
+import { type Comparison, type Difference, LEVELS } from '../../compare/compare-request.js';
+import { withoutHarmlessDifferences } from '../../compare/harmless-differences.js';
 import type { Observation } from '../../compare/observation.js';
 import { type ProbeRequest, withShownScheme } from '../../compare/requests.js';
 import { unseenPaths } from '../../compare/unseen-paths.js';
@@ -39,6 +35,7 @@ interface HostResult {
 }
 
 const HIDDEN_FIELDS = ['body', 'title', 'location query'];
+const VARYING_BODIES = 'bodies change with every request, so another backend could go unnoticed';
 const MAX_VALUE_LENGTH = 100;
 const MAX_LISTED = 20;
 
@@ -52,8 +49,9 @@ export function reportOf(
   requests: number,
   skipped: ReadonlyMap<string, readonly string[]> = new Map(),
 ): CompareReport {
-  const results = withoutRedirectsToRefusals(comparisons);
-  const byHost = Map.groupBy(results, ({ request }) => request.url.hostname);
+  const groups = Map.groupBy(comparisons, ({ request }) => request.url.hostname);
+  const byHost = new Map(Array.from(groups, ([host, some]) => [host, withoutHarmlessDifferences(some)]));
+  const results = [...byHost.values()].flat();
   return {
     complete: results.length === planned.length,
     findings: results.flatMap(findingsOf).sort((a, b) => LEVELS.indexOf(a.level) - LEVELS.indexOf(b.level)),
@@ -79,9 +77,11 @@ function resultOf(
   if (!results.some(({ isServed }) => isServed))
     return { result: 'unseen', reason: 'neither address served a page' };
   const paths = [...unseenPaths(results), ...skipped];
-  return paths.length === 0
-    ? { result: 'same' }
-    : { result: 'unseen', reason: 'no page was seen there; add URLs that exist with --urls', paths };
+  if (paths.length > 0)
+    return { result: 'unseen', reason: 'no page was seen there; add URLs that exist with --urls', paths };
+  return results.some(({ hasVaryingBody }) => hasVaryingBody)
+    ? { result: 'same', reason: VARYING_BODIES }
+    : { result: 'same' };
 }
 
 function findingsOf({ request, difference }: Comparison): readonly Finding[] {
@@ -110,7 +110,7 @@ function shownValue(field: string, { fields }: Observation): string {
 
 function publicPart(field: string, value: string): string {
   if (field === 'location') return /^\w+:\/\/[^/]+/.exec(value)?.[0] ?? 'another scheme';
-  if (field === 'challenge') return value.split(' ', 1).join();
+  if (field === 'challenge' || field === 'content-disposition') return value.split(/[ ;]/, 1).join();
   // A policy can have nonces, and a report URL with a key.
   return field === 'content-security-policy' ? 'set' : value;
 }
@@ -122,12 +122,14 @@ export function formatReport({ complete, findings, hosts, requests }: CompareRep
     (one) => `${one.level === 'opened' ? one.host : one.level} ${formatChanges(one)}`,
   );
   const { differs = [], same = [], unseen = [] } = Object.groupBy(hosts, ({ result }) => result);
+  const varying = same.filter(({ reason }) => reason === VARYING_BODIES).flatMap(namesOf);
   return [
     ...[...groups.values()].flatMap(([first, ...others]) => (first ? formatFinding(first, others) : [])),
     ...Array.from(
       Map.groupBy(unseen, ({ reason = '' }) => reason),
       ([reason, some]) => `UNSEEN   ${listOf(some.flatMap(namesOf))}: ${reason}`,
     ),
+    ...(varying.length > 0 ? [`NOTE     ${listOf(varying)}: ${VARYING_BODIES}`] : []),
     `${count(hosts.length, 'host')}: ${count(differs.length, 'differs', 'differ')}, ${same.length} the same, ${unseen.length} unseen; ${count(requests, 'request')}${complete ? '' : '; incomplete'}\n`,
   ].join('\n');
 }

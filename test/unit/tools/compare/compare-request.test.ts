@@ -32,6 +32,15 @@ const every = (period: number, response: Partial<ProbeResponse>) => (turn: numbe
 const PAGE = 'a'.repeat(256);
 const coded = (coding: string, body = PAGE) => ({ body, headers: { 'content-encoding': coding } });
 const caching = (value: string) => ({ headers: { 'cache-control': value } });
+const json = (value: (turn: number) => object) => (turn: number) => ({
+  headers: { 'content-type': 'application/json' },
+  body: JSON.stringify(value(turn)),
+});
+const challenge = (realm: string) => ({
+  status: 401,
+  headers: { 'www-authenticate': `Basic realm="${realm}"` },
+});
+const NO_CERTIFICATE = { status: 400, requestsCertificate: true };
 const LOGIN = { status: 401, headers: { 'www-authenticate': 'Digest nonce="SECRET"' } };
 
 describe('the rule of compare', () => {
@@ -57,6 +66,55 @@ describe('the rule of compare', () => {
       (n) => redirect(`/SECRET?${n}`),
       redirect('/b?0'),
       'DIFFERS location',
+    ],
+    ['a lost client certificate before a login', NO_CERTIFICATE, LOGIN, 'OPENED 400 -> 401 Digest'],
+    [
+      'a lost client certificate before a sign-on',
+      NO_CERTIFICATE,
+      redirect('https://id.test/'),
+      'OPENED 400 -> 302 https://id.test',
+    ],
+    [
+      'another refusal of a missing certificate',
+      NO_CERTIFICATE,
+      { ...NO_CERTIFICATE, status: 403 },
+      'DIFFERS 400 -> 403',
+    ],
+    [
+      'a page that only a canary has',
+      (n) => (n === 40 ? {} : { status: 404 }),
+      (n) => (n === 0 ? {} : { status: 404 }),
+    ],
+    [
+      'a canary that only the new address has',
+      { status: 404 },
+      (n) => (n === 0 ? {} : { status: 404 }),
+      'OPENED 404 -> 200',
+    ],
+    ['the default realm', challenge(''), challenge('Restricted')],
+    [
+      'a lost download',
+      { headers: { 'content-disposition': 'attachment; filename=SECRET' } },
+      {},
+      'DIFFERS content-disposition: attachment -> none',
+    ],
+    [
+      'a lost X-Robots-Tag',
+      { headers: { 'x-robots-tag': 'noindex' } },
+      {},
+      'DIFFERS x-robots-tag: noindex -> none',
+    ],
+    [
+      'lost exposed headers',
+      { headers: { 'access-control-allow-origin': '*', 'access-control-expose-headers': 'ETag' } },
+      { headers: { 'access-control-allow-origin': '*' } },
+      'DIFFERS access-control-expose-headers: etag -> none',
+    ],
+    [
+      'other JSON beside a timestamp',
+      json((time) => ({ time, app: { SECRET: 'a' } })),
+      json((time) => ({ time, app: { SECRET: 'b' } })),
+      'DIFFERS body',
     ],
     ['two server errors', { status: 502 }, { status: 503 }],
     ['a failure', {}, { status: 503 }, 'FAILS 200 -> 5xx'],
@@ -235,6 +293,51 @@ describe('the rule of compare', () => {
     expect(await unseenOf(['/docs'], '/docs')).to.deep.equal([]);
     expect(await unseenOf(['', '/api', '/api/docs'], '/', '/api/docs')).to.deep.equal(['/api']);
     expect(await unseenOf(['', '/api', '/api/docs'], '/api/docs', '/api/users')).to.deep.equal(['/']);
+  });
+
+  const reportOn = async (...pairs: readonly (readonly [string, Server, Server])[]) => {
+    const results = await Promise.all(pairs.map(([url, before, after]) => compare(before, after, url)));
+    return formatReport(
+      reportOf(
+        results.map(({ request }) => request),
+        results,
+        0,
+      ),
+    );
+  };
+
+  it('notes bodies that it could not compare', async () => {
+    const echo = (via: string) => json((time) => ({ time, app: 'a', headers: { via } }));
+    expect(await reportOn(['http://a.test/', echo('a'), echo('b')])).to.match(
+      /^NOTE +a.test: .*\n.* 1 the same/,
+    );
+  });
+
+  it('excuses a redirect only if the old address refuses its target', async () => {
+    const root = ['https://a.test/', redirect('/app'), { status: 403 }] as const;
+    const denied = ['https://a.test/other', { status: 403 }, { status: 403 }] as const;
+    expect(await reportOn(root, denied)).to.match(/^UNSEEN/);
+    expect(await reportOn(root, denied, ['https://a.test/app', {}, {}])).to.match(/^FAILS/);
+  });
+
+  it('excuses HSTS on a path only if the old address sends it on another', async () => {
+    const hsts = { headers: { 'strict-transport-security': 'max-age=60' } };
+    const added = ['https://a.test/ping', {}, hsts] as const;
+    expect(await reportOn(added, ['https://a.test/', hsts, hsts])).to.match(/^1 host: 0 differ/);
+    expect(await reportOn(added, ['https://a.test/', {}, hsts])).to.match(/^DIFFERS/);
+  });
+
+  it('sees a pattern once a URL that exists is added', async () => {
+    const site = {
+      hostname: 'a.test',
+      paths: [{ type: 'regex', value: '/api(/|$)(.*)' } as const],
+      origins: [],
+    };
+    const lines = deriveRequests([site], EMPTY_CONFIGURATION).requests.map(formatRequest);
+    const missing = lines.map((line) => [line, { status: 404 }, { status: 404 }] as const);
+    expect(await reportOn(...missing, ['https://a.test/api/users', {}, {}])).to.match(
+      /^1 host: 0 differ, 1 the same/,
+    );
   });
 
   it('calls a host unseen if too few requests fail for a report, and the same after one', async () => {
