@@ -118,13 +118,33 @@ export async function readKinds(
   }
 }
 
+/** The objects of other products that a report can do without. `unlisted` names each resource whose list has failed. */
+export async function readOptionalKinds(
+  location: KubeConfigLocation,
+  kinds: readonly { readonly resource: string; readonly version: string }[],
+): Promise<{ readonly objects: readonly unknown[]; readonly unlisted: readonly string[] }> {
+  const client = connect(location);
+  const lists = await Promise.all(
+    kinds.map(({ resource, version }) => listForeign(client, resource, version).catch(() => undefined)),
+  );
+  await client.close();
+  return {
+    objects: lists.flatMap((listed) => listed ?? []),
+    unlisted: kinds.filter((_, index) => !lists[index]).map(({ resource }) => resource),
+  };
+}
+
 /** Undefined if the resource is installed and forbidden. The API server refuses a list before it looks for the resource. */
-async function listForeign(client: KubeClient, resource: string): Promise<readonly unknown[] | undefined> {
+async function listForeign(
+  client: KubeClient,
+  resource: string,
+  version = 'v1alpha1',
+): Promise<readonly unknown[] | undefined> {
   const [plural = '', ...group] = resource.split('.');
-  const version = `/apis/${group.join('.')}/v1alpha1`;
+  const api = `/apis/${group.join('.')}/${version}`;
   try {
-    await client.get(version);
-    return await listPath(client, `${version}/${plural}`, []);
+    await client.get(api);
+    return await listPath(client, `${api}/${plural}`, []);
   } catch (error) {
     if (isStatus(error, 403)) return undefined;
     if (isStatus(error, 404)) return [];

@@ -31,6 +31,7 @@ import { convertForeignIngresses } from '../migrate/foreign-ingresses.js';
 import { withForeignClasses } from '../migrate/ingress-annotations.js';
 import { findConvertedFaults } from './converted-faults.js';
 import { EXIT } from './exit-codes.js';
+import { describeLostMonitoring, MONITORING_KINDS } from './lost-monitoring.js';
 import {
   type ConvertedGateways,
   convertGateways,
@@ -140,8 +141,9 @@ async function fromIngresses(
   const read = routers && files ? '' : describeInput(problems, routers ? [] : sources, input, files);
   if (options.report === true) {
     const { events } = translateSnapshot(servingControllers(loaded, [...ingress.controllers]), cluster);
+    const monitoring = await describeMonitoring(converted, files, loaded, options);
     return {
-      text: readinessTable(converted, events, ingress, cluster),
+      text: readinessTable(converted, events, { settings: ingress, monitoring }, cluster),
       report: read,
       exitCode,
     };
@@ -219,6 +221,22 @@ function hintsFor(sources: readonly SourceObject[], cluster: ClusterSnapshot): r
   );
   if (hasOwnKinds || (sources.length > 0 && cluster.Gateway.size > 0)) return [GATEWAYS_HINT];
   return cluster.Gateway.size > 0 || ROUTE_KINDS.some((kind) => cluster[kind].size > 0) ? [ROUTES_HINT] : [];
+}
+
+async function describeMonitoring(
+  { served }: Migration,
+  files: FilesState | undefined,
+  loaded: Options,
+  { kubeconfig }: MigrateOptions,
+): Promise<readonly string[]> {
+  if (!served.some(({ wasServedByNginx }) => wasServedByNginx)) return [];
+  if (files) {
+    const objects = [...files.files.values()].flatMap(({ foreign }) => foreign.map(({ raw }) => raw));
+    return describeLostMonitoring(loaded, { objects, unlisted: [] });
+  }
+  const { readOptionalKinds } = await loadClientOf(() => import('../../app/environment/read-ingresses.js'));
+  const location = kubeconfig === undefined ? {} : { kubeconfig };
+  return describeLostMonitoring(loaded, await readOptionalKinds(location, MONITORING_KINDS));
 }
 
 /** Adds what the gateway would refuse in the routes and policies of each Ingress that is not known to be closed. */

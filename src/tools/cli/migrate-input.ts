@@ -22,6 +22,7 @@ import { readFiles } from '../../control-plane/files/read-files.js';
 import { isTemplate, TEMPLATE } from '../../control-plane/files/templates.js';
 import { isRecord } from '../../shared/util/is-record.js';
 import { mayChangeTraefik } from '../migrate/traefik/installation/overlays.js';
+import { isMonitoringObject } from './lost-monitoring.js';
 
 type Problem = DocumentReading['problems'][number];
 
@@ -72,11 +73,14 @@ function ingressDocuments({ objects }: DocumentReading, text: string): DocumentR
     .flatMap((raw) => (raw['kind'] === 'Ingress' ? { ...namesOf(raw), kind: 'Ingress', line: 1, raw } : []));
 }
 
-/** Traefik's own settings, what may change them, and the issuers whose challenges it may serve. */
+/** Traefik's own settings, what may change them, the issuers whose challenges it may serve, and the users of metrics. */
 function isNeeded(raw: RawObject): boolean {
   const apiVersion = String(raw['apiVersion']);
   return (
-    isConvertedGroup(apiVersion) || /^(?:apps|cert-manager\.io)\//.test(apiVersion) || mayChangeTraefik(raw)
+    isConvertedGroup(apiVersion) ||
+    /^(?:apps|cert-manager\.io)\//.test(apiVersion) ||
+    mayChangeTraefik(raw) ||
+    isMonitoringObject(raw)
   );
 }
 

@@ -27,7 +27,7 @@ const HEADER = ['INGRESS', 'RESULT', 'DETAILS'];
 export function readinessTable(
   migration: Migration,
   events: readonly PlannedEvent[],
-  settings: IngressSettings,
+  { settings, monitoring }: { readonly settings: IngressSettings; readonly monitoring: readonly string[] },
   cluster: ClusterSnapshot,
 ): string {
   if (migration.served.length + migration.others.length === 0) return 'no Ingress found\n';
@@ -37,10 +37,13 @@ export function readinessTable(
     events.filter(({ reason }) => reason !== 'TLSSecret'),
   ).filter(({ reference }) => reference?.state !== 'absent');
   const faults = Map.groupBy(all, ({ object }) => `${object.kind} ${object.namespace}/${object.name}`);
-  const byIngress = Map.groupBy(strictDifferences(cluster, settings), ({ ingress }) => ingress);
+  const differences = strictDifferences(cluster, settings).filter(
+    ({ remains }) => settings.nginxStrict !== true || remains === true,
+  );
+  const byIngress = Map.groupBy(differences, ({ ingress }) => ingress);
   const rows = migration.served
     .map((one) => toRow(one, faults.get(`Ingress ${keyOf(one.ingress)}`) ?? [], settings))
-    .map((row) => withStrictDifferences(row, byIngress.get(row.name) ?? [], settings))
+    .map((row) => withStrictDifferences(row, byIngress.get(row.name) ?? []))
     .sort((a, b) => ORDER.indexOf(a.verdict) - ORDER.indexOf(b.verdict));
   const counts = ORDER.toReversed().map(
     (verdict) => `${String(rows.filter((row) => row.verdict === verdict).length)} ${verdict}`,
@@ -58,6 +61,7 @@ export function readinessTable(
         ({ object, location, cause }) => `ConfigMap ${object.namespace}/${object.name}: ${location}${cause}`,
       ),
     ...describeClasses(migration.served, settings),
+    ...monitoring,
     ...[...cluster.Service.values()].filter((one) => isOfNginx(one, settings)).flatMap(describeRestrictions),
     `${count(rows.length, 'Ingress', 'Ingresses')}: ${counts.join(', ')}${others}\n`,
   ].join('\n');
@@ -130,16 +134,10 @@ function verdictOf({ id, effect }: ObjectProblem): Verdict {
   return id === 'AnnotationIgnored' || id === 'CertificateIgnored' ? 'unchanged' : 'differs';
 }
 
-/** With `nginx_strict`, these requests are served as in ingress-nginx, so only a warning changes the verdict. */
-function withStrictDifferences(
-  row: Row,
-  differences: readonly StrictDifference[],
-  { nginxStrict }: IngressSettings,
-): Row {
-  const differs = differences.some(({ severity }) => nginxStrict !== true || severity === 'warning');
+function withStrictDifferences(row: Row, differences: readonly StrictDifference[]): Row {
   return {
     ...row,
-    verdict: differs && row.verdict === 'unchanged' ? 'differs' : row.verdict,
+    verdict: differences.length > 0 && row.verdict === 'unchanged' ? 'differs' : row.verdict,
     details: [...row.details, ...differences.map(({ message }) => message)],
   };
 }

@@ -1,7 +1,4 @@
-/**
- * Lists the requests whose backend or access controls depend on `nginx_strict`. Releases before 0.9 selected paths and
- * protocols in both modes as the default does now, so the list also says what an upgrade changes with `nginx_strict`.
- */
+/** Lists the requests whose backend or access controls depend on `nginx_strict`. */
 import { isDeepStrictEqual } from 'node:util';
 
 import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
@@ -27,6 +24,8 @@ export interface StrictDifference {
   readonly message: string;
   /** A `warning` if the access controls differ, or if an upgrade can make requests fail. */
   readonly severity: 'warning' | 'note';
+  /** The requests can differ from ingress-nginx even with `nginx_strict`. */
+  readonly remains?: boolean;
 }
 
 interface Change {
@@ -46,7 +45,7 @@ export function strictDifferences(
       : `the default backend ${settings.defaultBackendService}`;
   const contrast = (requests: string, before: string, after: string): string =>
     settings.nginxStrict === true
-      ? `${requests} gets ${after}, as in ingress-nginx; before version 0.9 it got ${before}`
+      ? `${requests} gets ${after}, as in ingress-nginx; without nginx_strict it gets ${before}`
       : `${requests} gets ${before}; in ingress-nginx and with nginx_strict it gets ${after}`;
   return [...hostPaths(cluster, { ...settings, nginxStrict: false })].flatMap(([key, paths]) => [
     ...changesOf(paths, strict.get(key) ?? [], cluster).flatMap((change) => {
@@ -60,16 +59,19 @@ export function strictDifferences(
     }),
     ...(strict.get(key) ?? [])
       .filter(({ isRedirect }) => isRedirect !== true)
-      .flatMap((one, _index, all) =>
-        [
+      .flatMap((one, _index, all) => [
+        ...[
           ...http2BackendsOf(one, cluster).map(
             (name) =>
               `${contrast(exampleOf(one), `Service ${name} over HTTP/2, by its appProtocol`, `Service ${name} over HTTP/1.1`)}. Set backend-protocol: GRPC if the Service needs HTTP/2`,
           ),
-          ...canaryProtocolMessages(one),
           ...lostRawPaths(one, all).map((path) => contrast(urlOf(one, path), describe(one), unmatched(one))),
         ].map((message) => differenceAt(one, message, settings.nginxStrict === true)),
-      ),
+        ...canaryProtocolMessages(one).map((message) => ({
+          ...differenceAt(one, message, settings.nginxStrict === true),
+          remains: true,
+        })),
+      ]),
   ]);
 }
 
@@ -81,7 +83,7 @@ function canaryProtocolMessages(one: HostPath): readonly string[] {
   const { canary } = one.path;
   if (!canary || canary.hasOwnProtocol === true || !one.member.features.backendTls) return [];
   return [
-    `${exampleOf(one)} has the canary ${nameOf(canary.backend)}, which inherits TLS in ingress-nginx. Since version 0.9 it does so with nginx_strict or on an HTTPS port, unless others use that port. Set backend-protocol on the canary`,
+    `${exampleOf(one)} has the canary ${nameOf(canary.backend)}, which inherits TLS in ingress-nginx. In the gateway it does so with nginx_strict or on an HTTPS port, unless others use that port. Set backend-protocol on the canary`,
   ];
 }
 

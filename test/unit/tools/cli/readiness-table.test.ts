@@ -84,6 +84,59 @@ describe('the verdict of migrate --report', function () {
       .and.not.contain('proxy-body-size');
   });
 
+  it('names the younger of a canary and an ordinary Ingress that share a Service', async () => {
+    const path = { path: '/', backend: { service: { name: 'next', port: { number: 80 } } } };
+    const reportOf = (year: number) =>
+      report([
+        {},
+        { annotations: { canary: 'true', 'canary-weight': '30' }, path },
+        { host: 'b.test', path, year },
+      ]);
+    expect(await reportOf(2019))
+      .to.match(/i1 +differs .*older shop\/i2, so ingress-nginx ignores this canary/)
+      .and.contain('2 unchanged');
+    expect(await reportOf(2021))
+      .to.match(/i2 +differs .*older shop\/i1, so ingress-nginx does not serve/)
+      .and.contain('2 unchanged');
+  });
+
+  it('names what loses the metrics and the log of ingress-nginx', async () => {
+    const ruleOn = (name: string, expr: string) =>
+      k8s.manifest('PrometheusRule monitoring.coreos.com/v1', `ops/${name}`, {
+        groups: [{ rules: [{ expr }] }],
+      });
+    const canary = (name: string, spec: object, check: object = { name: 'request-success-rate' }) =>
+      k8s.manifest('Canary flagger.app/v1beta1', `shop/${name}`, { ...spec, analysis: { metrics: [check] } });
+    const query = 'sum(\nnginx_ingress_controller_request_size_sum)';
+    const objects = [
+      toIngress({}, 0),
+      ruleOn('errors', query),
+      ruleOn('orphans', 'nginx_ingress_controller_orphan_ingress > 0'),
+      ruleOn('unrelated', 'up == 0'),
+      k8s.manifest('ScaledObject keda.sh/v1alpha1', 'shop/web', { triggers: [{ metadata: { query } }] }),
+      k8s.manifest('MetricTemplate flagger.app/v1beta1', 'shop/size', { query }),
+      canary('built-in', { ingressRef: { name: 'i0' } }),
+      canary('templated', {}, { templateRef: { name: 'size' } }),
+      canary('meshed', { provider: 'istio' }),
+    ];
+    const subjectsWith = async (settings: object) =>
+      (await reportOn(objects, {}, settings)).match(/^[A-Z][a-z][^:\n]*(?=:)/gm);
+    expect(await subjectsWith({})).to.deep.equal([
+      'Metrics',
+      'Canary shop/built-in',
+      'Canary shop/templated',
+      'MetricTemplate shop/size',
+      'PrometheusRule ops/errors',
+      'PrometheusRule ops/orphans',
+      'ScaledObject shop/web',
+      'Access log',
+    ]);
+    expect(await subjectsWith({ nginx_metrics: true })).to.deep.equal([
+      'PrometheusRule ops/orphans',
+      'Access log',
+    ]);
+  });
+
   it('is the same for an ingress-nginx with another controller name', async () => {
     const controller = 'k8s.io/internal-ingress-nginx';
     const spec = { ingressClassName: 'internal', rules: [k8s.ingressRule('a.shop.test', 'web')] };
@@ -136,10 +189,11 @@ describe('the verdict of migrate --report', function () {
 
   it('names the default backend for an unmatched path', async () => {
     const given = [{ path: { path: '/app', pathType: 'ImplementationSpecific' } }];
-    expect(await report(given)).to.contain('gets 404');
-    expect(await report(given, {}, { default_backend_service: 'infra/pages' })).to.contain(
-      'gets the default backend infra/pages',
-    );
+    expect(await report(given, {}, { nginx_strict: false })).to.contain('gets 404');
+    expect(await report(given)).to.match(/unchanged\n/);
+    expect(
+      await report(given, {}, { nginx_strict: false, default_backend_service: 'infra/pages' }),
+    ).to.contain('gets the default backend infra/pages');
   });
 
   it('needs action where passthrough bypasses an access control', async () => {

@@ -1,8 +1,10 @@
 /** Settings that ingress-nginx keeps once for a host or a Service port, and on which Ingresses can therefore disagree. */
 import { isDeepStrictEqual } from 'node:util';
 
+import type { IngressBackend } from '../../../apis/ingress/index.js';
 import { hasUngroupedAlternative } from '../../annotations/nginx/hosts.js';
 import type { ClaimedIngress } from '../../claimed-ingresses.js';
+import { hostsOf } from '../../ingress-hosts.js';
 import { wantsRegex } from '../../path-match.js';
 import { annotationOf, type Difference, differs, type IngressesByHost } from './difference.js';
 
@@ -77,11 +79,9 @@ export function serviceConflicts(members: readonly ClaimedIngress[]): readonly D
   const uses = members.flatMap((member) =>
     member.hosts
       .flatMap(({ paths }) => paths)
-      .flatMap(({ backend: { service }, canary }) => {
-        if (!service) return [];
-        const port = `${member.ingress.metadata.namespace}/${service.name}:${service.port.number ?? service.port.name ?? ''}`;
-        return { member, port, canary };
-      }),
+      .flatMap(({ backend: { service }, canary }) =>
+        service ? { member, port: portOf(member, service), canary } : [],
+      ),
   );
   return [...Map.groupBy(uses, ({ port }) => port)].flatMap(([port, some]) => [
     ...disagreements(OF_SERVICE, [...new Set(some.map(({ member }) => member))], `Service ${port}`),
@@ -93,6 +93,34 @@ export function serviceConflicts(members: readonly ClaimedIngress[]): readonly D
       ),
     ),
   ]);
+}
+
+/**
+ * ingress-nginx makes a Service port either a canary or an ordinary backend, as its oldest Ingress says. `members` are in
+ * that order, and include the canaries.
+ */
+export function canaryConflicts(members: readonly ClaimedIngress[]): readonly Difference[] {
+  const uses = members.flatMap((member) =>
+    hostsOf(member.ingress)
+      .flatMap(({ paths }) => paths)
+      .flatMap(({ backend: { service } }) => (service ? { member, port: portOf(member, service) } : [])),
+  );
+  return [...Map.groupBy(uses, ({ port }) => port)].flatMap(([port, some]) => {
+    const [oldest, ...others] = new Set(some.map(({ member }) => member));
+    if (!oldest) return [];
+    const outcome = oldest.features.canary
+      ? `is also the canary of the older ${oldest.key}, so ingress-nginx does not serve these paths, but the gateway does`
+      : `is also a backend of the older ${oldest.key}, so ingress-nginx ignores this canary, but the gateway sends it requests`;
+    return others
+      .filter(({ features }) => !features.canary !== !oldest.features.canary)
+      .map((member) =>
+        differs(member, `Service ${port}`, `${outcome}. Delete one of the two, or give it its own Service`),
+      );
+  });
+}
+
+function portOf({ ingress }: ClaimedIngress, { name, port }: NonNullable<IngressBackend['service']>): string {
+  return `${ingress.metadata.namespace}/${name}:${port.number ?? port.name ?? ''}`;
 }
 
 function disagreements(

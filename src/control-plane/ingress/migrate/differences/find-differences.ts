@@ -14,7 +14,7 @@ import { inNginxOrder } from '../../unmatched-paths.js';
 import type { Finding } from '../finding.js';
 import { annotationDifferences } from './annotation-differences.js';
 import { CertificateDifferences } from './certificate-differences.js';
-import { hostConflicts, serviceConflicts } from './conflicts.js';
+import { canaryConflicts, hostConflicts, serviceConflicts } from './conflicts.js';
 import { annotationOf, type Difference, differs, type IngressesByHost } from './difference.js';
 
 export function findDifferences(
@@ -25,9 +25,9 @@ export function findDifferences(
     certificateNames,
   }: { readonly ingress: IngressSettings; readonly certificateNames?: CertificateNames },
 ): ReadonlyMap<ClaimedIngress, readonly Finding[]> {
-  const members = inNginxOrder(
-    ingresses.filter(({ supportsNginx, features }) => supportsNginx && !features.canary),
-  );
+  const all = inNginxOrder(ingresses.filter(({ supportsNginx }) => supportsNginx));
+  const members = all.filter(({ features }) => !features.canary);
+  const ofCanaries = [...Map.groupBy(all, ({ className }) => className).values()].flatMap(canaryConflicts);
   const namesOf = (key: string): readonly string[] => certificateNames?.(key, cluster.Secret.get(key)) ?? [];
   const shared = [...Map.groupBy(members, ({ className }) => className).values()].flatMap((ofClass) => {
     const hosts = byHost(ofClass);
@@ -51,7 +51,7 @@ export function findDifferences(
         ),
       ),
   ]);
-  return Map.groupBy([...shared, ...own], ({ member }) => member);
+  return Map.groupBy([...shared, ...ofCanaries, ...own], ({ member }) => member);
 }
 
 function byHost(members: readonly ClaimedIngress[]): IngressesByHost {
