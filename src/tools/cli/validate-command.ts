@@ -20,6 +20,7 @@ import { loadOptions } from '../../options/load-options.js';
 import type { Options } from '../../options/options.js';
 import {
   acceptsAllTenants,
+  restrictsByClaim,
   toRequirements,
   unrestrictedClaims,
 } from '../../shared/formats/credentials/claim-checks.js';
@@ -237,7 +238,7 @@ function* messagesOf({ provider, jwt, oidc }: Options['authenticators'][string])
   for (const claim of unrestrictedClaims(required))
     yield `lists no values for the required claim ${claim}; almost every account has such a claim`;
   if (provider !== 'jwt' || !jwt) return;
-  if (required.length === 0 && (jwt.audiences ?? []).length === 0)
+  if (!restrictsByClaim(required) && (jwt.audiences ?? []).length === 0)
     yield 'checks neither audiences nor required_claims, so it accepts tokens that were issued for other applications';
   if (acceptsAllTenants({ issuer: jwt.issuer, keysUrl: jwt.keys_url }, required))
     yield 'checks neither the issuer nor the claim tid, so it accepts the tokens of every Entra ID tenant';

@@ -41,6 +41,11 @@ describe('validate, for JWT authentication', () => {
     ]);
   });
 
+  it('warns of a policy that requires only exp, and not of that claim', () => {
+    const { text } = validateCommand(['-'], { standardInput: manifests('requiredClaims: [{claim: exp}]') });
+    expect(text).to.include('checks neither').and.not.include('lists no values');
+  });
+
   for (const check of ['audiences: [shop]', 'requiredClaims: [{claim: client_id}]'])
     it(`does not warn of a policy with ${check}`, () => {
       const { text, exitCode } = validateCommand(['-'], { standardInput: manifests(check) });

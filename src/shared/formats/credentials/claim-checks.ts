@@ -7,7 +7,7 @@ interface Requirement {
 
 /** Almost every account has these claims, or can get them from another organization. */
 const COMMON_CLAIMS = new Set([
-  ...['iss', 'sub', 'aud', 'exp', 'iat', 'azp', 'client_id', 'sid', 'acr', 'amr', 'scope'],
+  ...['iss', 'sub', 'aud', 'iat', 'azp', 'client_id', 'sid', 'acr', 'amr', 'scope'],
   ...['name', 'given_name', 'family_name', 'nickname', 'preferred_username', 'email', 'email_verified'],
   ...['hd', 'tid', 'oid', 'upn', 'realm_access', 'realm_access.roles'],
 ]);
@@ -19,6 +19,11 @@ const ENTRA_HOST =
 export function unrestrictedClaims(required: readonly Requirement[] = []): readonly string[] {
   const names = new Set(required.map(({ claim }) => claim));
   return [...names].filter((name) => COMMON_CLAIMS.has(name) && !hasValues(required, name));
+}
+
+/** Whether a claim other than `exp` is required. That one only refuses tokens that never expire. */
+export function restrictsByClaim(required: readonly Requirement[] = []): boolean {
+  return required.some(({ claim }) => claim !== 'exp');
 }
 
 /** With these issuers, Entra ID signs in the users of every tenant. */

@@ -2,6 +2,7 @@ import { aboutField, type Message, problemsIn } from '../../../../shared/causes/
 import { ADDRESS_CONTROLS, controlFieldsOf } from '../../../../controls/definitions.js';
 import {
   acceptsAllTenants,
+  restrictsByClaim,
   unrestrictedClaims,
 } from '../../../../shared/formats/credentials/claim-checks.js';
 import { parseSize } from '../../../../shared/util/text/size.js';
@@ -144,7 +145,7 @@ function authenticationWarnings(spec: Spec): readonly Condition[] {
 /** Warns of an issuer whose tokens are accepted whichever application they are for. */
 function audienceWarnings({ authentication }: Spec): readonly Condition[] {
   const jwt = authentication?.jwt;
-  if (!jwt || (jwt.requiredClaims ?? []).length > 0) return [];
+  if (!jwt || restrictsByClaim(jwt.requiredClaims)) return [];
   const field = 'spec.authentication.jwt';
   const { audiences: usual = [], additionalIssuers = [] } = jwt;
   if (usual.length === 0) return [tricksterTrafficConditions.unrestrictedAudience(field)];
