@@ -5,11 +5,12 @@
 
 import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
 import { TRAEFIK } from '../../control-plane/apis/ingress/foreign-annotations.js';
+import { classNameOf } from '../../control-plane/apis/ingress/ingress.js';
 import { keyOf } from '../../control-plane/apis/meta.js';
 import type { FilesState } from '../../control-plane/files/files-state.js';
 import type { MigratedIngress, Migration } from '../../control-plane/ingress/migrate/migrate-ingresses.js';
 import type { Options } from '../../options/options.js';
-import { describe, type SourceObject, valueAt } from '../migrate/conversion.js';
+import { describe, type Fields, type SourceObject, valueAt } from '../migrate/conversion.js';
 import { sourceOfClass } from '../migrate/ingress-annotations.js';
 import type { GatewayMigration } from '../migrate/migrate-gateways.js';
 import { isOfTraefik } from '../migrate/traefik/references.js';
@@ -45,9 +46,12 @@ export async function readTraefik(
   loaded: Options,
   flags: TraefikFlags,
 ): Promise<TraefikIngresses> {
-  const candidates = [...Map.groupBy(served, ({ className }) => className).values()].filter((members) =>
-    [TRAEFIK, 'missing'].includes(sourceOfClass(members, cluster, loaded.kubernetes.controllerName)),
-  );
+  // `selectTraefiks` decides about an Ingress without a class, unless this gateway serves it or `--class` assigns it.
+  const candidates = [...Map.groupBy(served, ({ className }) => className).values()].flatMap((members) => {
+    const source = sourceOfClass(members, cluster, loaded.kubernetes.controllerName);
+    if (source === TRAEFIK || source === 'missing') return members;
+    return source === 'own' || flags.class ? [] : members.filter(({ ingress }) => !classNameOf(ingress));
+  });
   if (candidates.length === 0) return { sources: files ? sourcesOf(files) : [], describeUnapplied: () => '' };
   const state = files ?? (await readClusterGateways(flags.kubeconfig, 'traefik'));
   const { IngressClass, Service } = cluster;
@@ -62,39 +66,26 @@ export async function readTraefik(
   };
   // The table of `--report` is about the Ingresses as they are.
   if (flags.report === true) return read;
-  const keys = new Set(candidates.flat().map(({ ingress }) => keyOf(ingress)));
+  const keys = new Set(candidates.map(({ ingress }) => keyOf(ingress)));
   const routers = convertGateways(state, loaded, { ...flags, copyClass: flags.gatewayClass }, keys);
   return routers.migration?.routerSources.size === 0 ? read : { ...read, routers };
 }
 
-export function withoutRouters(
-  cluster: ClusterSnapshot,
-  { routerSources }: GatewayMigration,
-): ClusterSnapshot {
-  return {
-    ...cluster,
-    Ingress: new Map([...cluster.Ingress].filter(([, one]) => !routerSources.has(describe(one)))),
-  };
+export function withoutRouters(cluster: ClusterSnapshot, migration: GatewayMigration): ClusterSnapshot {
+  const others = [...cluster.Ingress].filter(([, one]) => !migration.routerSources.has(describe(one)));
+  return { ...cluster, Ingress: new Map(others) };
 }
 
 /** Gives the Ingresses that became routers the findings by which `--check` counts them. */
-export function assessRouters(
-  { served }: Migration,
-  migration: GatewayMigration,
-): readonly MigratedIngress[] {
+export function assessRouters({ served }: Migration, migration: GatewayMigration): MigratedIngress[] {
   const { findings, objects, originals, routerSources } = migration;
   const different = new Set(findings.map(({ object }) => object));
-  const closedRoutes = objects
-    .filter(
-      ({ kind, spec }) => kind === 'HTTPRoute' && JSON.stringify(spec).includes('"type":"ExtensionRef"'),
-    )
-    .map(
-      ({ metadata }) =>
-        `HTTPRoute ${['namespace', 'name'].map((key) => String(valueAt(metadata, [key]))).join('/')}`,
-    );
+  const closedRoutes = objects.filter((one) => JSON.stringify(one).includes('"type":"ExtensionRef"'));
+  const nameOf = ({ kind, metadata }: Fields): string =>
+    `${String(kind)} ${['namespace', 'name'].map((key) => String(valueAt(metadata, [key]))).join('/')}`;
   const closed = new Set([
     ...findings.filter(({ isClosed }) => isClosed).map(({ object }) => object),
-    ...closedRoutes.map((name) => originals.get(name)),
+    ...closedRoutes.map((route) => originals.get(nameOf(route))),
   ]);
   return served
     .filter(({ ingress }) => routerSources.has(describe(ingress)))

@@ -90,7 +90,7 @@ export class Workspace {
   readonly settings: ConversionSettings;
   readonly sources: readonly SourceObject[];
   readonly #sources: ReadonlyMap<string, SourceObject>;
-  readonly #reservedNames = new Set<string>();
+  #takenNames = new Set<string>();
 
   constructor(cluster: ClusterSnapshot, sources: readonly SourceObject[], settings: ConversionSettings) {
     this.cluster = cluster;
@@ -106,13 +106,11 @@ export class Workspace {
     return new Workspace(this.cluster, this.sources, this.settings);
   }
 
-  /** Drops the objects and findings so far. Their names stay taken, so later objects are named as if they were kept. */
-  discardOutput(): void {
-    for (const name of this.objects.keys()) this.#reservedNames.add(name);
-    this.objects.clear();
-    this.findings.clear();
-    this.unread.clear();
-    this.closedByEntryPoints.length = 0;
+  /** Returns a trial whose names stay taken here, so later objects are named as if its output were kept. */
+  discarded(): Workspace {
+    const trial = this.trial();
+    trial.#takenNames = this.#takenNames;
+    return trial;
   }
 
   find(group: string, kind: string, namespace: string, name: string): SourceObject | undefined {
@@ -140,14 +138,14 @@ export class Workspace {
 
   add(object: GeneratedObject): void {
     this.objects.set(describe(object), object);
+    this.#takenNames.add(describe(object));
   }
 
   /** Returns a name that no generated object of the kind has yet. */
   freeName(kind: string, namespace: string, wanted: string): string {
     const base = shortened(wanted, 240);
     let name = base;
-    const isTaken = (id: string): boolean => this.objects.has(id) || this.#reservedNames.has(id);
-    for (let number = 2; isTaken(`${kind} ${namespace}/${name}`); number++)
+    for (let number = 2; this.#takenNames.has(`${kind} ${namespace}/${name}`); number++)
       name = `${base}-${String(number)}`;
     return name;
   }

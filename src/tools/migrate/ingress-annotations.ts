@@ -90,18 +90,12 @@ export function withForeignClasses(cluster: ClusterSnapshot): ClusterSnapshot {
   });
 }
 
-/** Whether the class of an Ingress has Traefik's controller. If the IngressClass is missing, the controller is guessed. */
-export function pointsToTraefik(
-  source: KubernetesObject,
-  className: string,
-  { Ingress, IngressClass }: ClusterSnapshot,
-): boolean {
-  const controller = IngressClass.get(className)?.spec.controller;
-  const ingress = Ingress.get(keyOf(source));
-  return (
-    (controller === undefined ? ingress && guessController([ingress]) : controllerOfClass(controller)) ===
-    TRAEFIK
-  );
+/** Whether a source is an IngressRoute, or its class has Traefik's controller. That of a missing IngressClass is guessed. */
+export function pointsToTraefik(source: KubernetesObject, name: string, cluster: ClusterSnapshot): boolean {
+  const ingress = source.kind === 'Ingress' && cluster.Ingress.get(keyOf(source));
+  if (!ingress) return true;
+  const controller = cluster.IngressClass.get(name)?.spec.controller;
+  return (controller === undefined ? guessController([ingress]) : controllerOfClass(controller)) === TRAEFIK;
 }
 
 /** The name of a class tells its controller, or else the annotations of its Ingresses do. */
@@ -172,7 +166,7 @@ export function assessAnnotations(
 export function takeAnnotations(
   ingress: Ingress,
   pattern: RegExp,
-  serviceKeys: readonly string[],
+  { serviceKeys, isClassless }: { readonly serviceKeys: readonly string[]; readonly isClassless: boolean },
   conversion: Conversion,
 ): ReadonlyMap<string, string> {
   const { workspace } = conversion;
@@ -185,18 +179,11 @@ export function takeAnnotations(
     .filter(({ key, name, value }) => key.startsWith(TRAEFIK_PREFIX) && pattern.test(`${name}=${value}`));
   const converted = new Set([...taken.map(({ key }) => key), ...serviceKeys]);
   const served = { ingress, className: classNameOf(ingress) ?? '', supportsNginx: false, isProtected: false };
-  const ofGateway = unappliedAnnotations(ingress, false)
-    .filter(([key]) => key.startsWith(`${POLICY_GROUP}/`) && key !== IGNORE_POLICIES)
-    .map(([key]) =>
-      (key.endsWith('/required-policies') ? closing : differing)(
-        key,
-        'is not converted, and Traefik ignores it',
-      ),
-    );
-  for (const { what, message, effect } of [
+  const findings = [
     ...assessAnnotations(served, TRAEFIK, converted, workspace.cluster),
-    ...ofGateway,
-  ])
+    ...unappliedAnnotations(ingress, false).flatMap(([key, value]) => assessIgnored(key, value, isClassless)),
+  ];
+  for (const { what, message, effect } of findings)
     if (effect === 'closed') conversion.close(ingress, `${what} ${message}`);
     else workspace.report(ingress, `${what} ${message}`);
   if (Object.keys(ingress.metadata.annotations ?? {}).some((key) => ISSUER.test(key)))
@@ -205,6 +192,15 @@ export function takeAnnotations(
       'owns its Certificates, which stop renewing if you delete it: remove their ownerReferences first',
     );
   return new Map(taken.map(({ name, value }) => [name, value]));
+}
+
+/** Traefik ignores the annotations of this gateway and of ingress-nginx, which may also serve an Ingress without a class. */
+function assessIgnored(key: string, value: string, isClassless: boolean): readonly Finding[] {
+  const isOfNginx = isClassless && key.startsWith('nginx.ingress.');
+  if (!isOfNginx && (!key.startsWith(`${POLICY_GROUP}/`) || key === IGNORE_POLICIES)) return [];
+  const isGuard = isNamedLikeNginxGuard(key, value) || /\/required-policies$|-snippet$/.test(key);
+  const remedy = isOfNginx ? ' (if ingress-nginx serves this Ingress, set its ingressClassName)' : '';
+  return [(isGuard ? closing : differing)(key, `is not converted, and Traefik ignores it${remedy}`)];
 }
 
 /** These close the Ingress while this gateway serves it. In another class, the annotation that names them closes the rules. */

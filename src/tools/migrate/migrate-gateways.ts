@@ -77,22 +77,21 @@ export function migrateGateways(
   ingressKeys?: ReadonlySet<string>,
 ): GatewayMigration {
   const workspace = new Workspace(cluster, sources, settings);
-  const attachments = new Attachments(workspace);
   const installations = findInstallations(workspace);
-  const ofInstallations = [...workspace.unread];
-  const listeners = copyGateways(workspace, attachments, installations);
+  const ofCopies = ingressKeys ? workspace.discarded() : workspace;
+  const attachments = new Attachments(ofCopies);
+  const listeners = copyGateways(ofCopies, attachments, installations);
   const routes = new Map(
     ROUTE_KINDS.flatMap((kind) => sortedBy<Route>(cluster[kind].values(), keyOf))
-      .map((route) => [route, attach(route, workspace, attachments)] as const)
+      .map((route) => [route, attach(route, ofCopies, attachments)] as const)
       .filter(([, attached]) => attached.length > 0),
   );
-  const shared = convertSharedPolicies(workspace, attachments, routes);
+  const shared = convertSharedPolicies(ofCopies, attachments, routes);
   const copies = new Map<string, readonly string[]>([
     ...listeners.map(({ owner }) => [describe(owner), [copyName(owner)]] as const),
-    ...copyRoutes(routes, { workspace, attachments, shared, listeners }),
+    ...copyRoutes(routes, { workspace: ofCopies, attachments, shared, listeners }),
   ]);
-  copyOwnPolicies(workspace, copies);
-  if (ingressKeys) workspace.discardOutput();
+  copyOwnPolicies(ofCopies, copies);
   const routerSources = convertRouters(workspace, installations, ingressKeys);
   reportLostPolicies(workspace);
   const hasTraefik =
@@ -111,7 +110,7 @@ export function migrateGateways(
       ({ object, isClosed }) => `${String(Number(!isClosed))} ${object}`,
     ),
     problems,
-    unread: hasTraefik ? [...new Set([...ofInstallations, ...workspace.unread])] : [],
+    unread: hasTraefik ? [...workspace.unread] : [],
     assumesEntryPoints: workspace.assumesEntryPoints,
     ...(ingressKeys
       ? { gateways: 0, routes: 0 }

@@ -253,6 +253,103 @@ describe("Traefik's Ingresses", () => {
     expect(await gateways({ class: 'nginx' })).to.deep.equal(['nginx']);
   });
 
+  describe('without a class', () => {
+    const NGINX = 'nginx.ingress.kubernetes.io';
+    const classless = (name: string, annotations: Fields = {}) =>
+      ingress(name, { ingressClassName: undefined }, annotations);
+    const leftover = classless('wiki', { [`${NGINX}/proxy-body-size`]: '0' });
+
+    for (const more of [[], [k8s.ingressClass('nginx', 'k8s.io/ingress-nginx')]])
+      it(`get their entry point's address list despite an annotation${more.length > 0 ? ' and a class' : ''} of ingress-nginx`, async () => {
+        const list = () => ['--entryPoints.web.http.middlewares=shop-office@kubernetescrd'];
+        await serving([leftover, classless('blog'), ...more], list, {}, async (site) => {
+          expect([await site.status('wiki/'), await site.status('blog/')]).to.deep.equal([403, 403]);
+          expect(await site.status('wiki/', {}, SECURE)).to.equal(200);
+          expect(site.report).to.match(/DIFFERS +Ingress shop\/wiki: .*proxy-body-size is not converted/);
+        });
+      });
+
+    it("are Traefik's in a cluster too", async () => {
+      const [deployments = {}, services = {}] = installed();
+      const { text } = await fromCluster({ deployments, services, ingresses: leftover }, {});
+      expect(text).to.include('name: traefik-ingressroutes').and.not.to.include('name: nginx');
+    });
+
+    it("stay ingress-nginx's if no Traefik watches them, or with --class", async () => {
+      for (const [more, flags] of [
+        [[], {}],
+        [installed('--providers.kubernetesingress.ingressClass=traefik'), {}],
+        [installed(), { class: 'nginx' }],
+      ] as const) {
+        const { text } = await migrate([leftover, ...more], undefined, flags);
+        expect(text).to.include('name: nginx').and.not.to.include('traefik-ingressroutes');
+      }
+    });
+
+    for (const name of ['whitelist-source-range', 'auth-url', 'configuration-snippet'])
+      it(`are closed by ingress-nginx's ${name}, unlike those of Traefik's class`, async () => {
+        const annotations = { [`${NGINX}/${name}`]: '192.0.2.0/24' };
+        const objects = [classless('admin', annotations), ingress('wiki', {}, annotations)];
+        for (const more of [installed(), [ingressRoute('app', [route('Host(`app.test`)')])]]) {
+          const { specs, report } = await convert([...objects, ...more]);
+          const closed = specs('HTTPRoute').filter((one) => JSON.stringify(one).includes('ExtensionRef'));
+          expect(new Set(closed.flatMap(({ hostnames }) => hostnames))).to.deep.equal(
+            new Set(['admin.test']),
+          );
+          expect(linesOf(report, 'CLOSED   Ingress shop/admin').join()).to.include(name);
+        }
+      });
+  });
+
+  for (const [more, names] of [
+    [[], ['public-ingressroutes', 'inner-ingressroutes']],
+    [
+      [guardedAdmin('app'), OFFICE],
+      ['traefik-ingressroutes', 'traefik-ingressroutes-2'],
+    ],
+  ] as const)
+    it(`of two Traefiks get the Gateways ${names.join(' and ')}, whichever class is converted`, async () => {
+      const classes = ['public', 'inner'];
+      const objects = classes.flatMap((name) => [
+        traefikDeployment([...CHART_ARGUMENTS, `--providers.kubernetesingress.ingressClass=${name}`], {
+          name,
+        }),
+        traefikService(undefined, { name }),
+        k8s.ingressClass(name, 'traefik.io/ingress-controller'),
+        ingress(name, { ingressClassName: name }),
+      ]);
+      const parents = async (flags: Partial<MigrateOptions>) =>
+        (await convert([...objects, ...more], flags))
+          .specs('HTTPRoute')
+          .filter(({ hostnames }) => String(hostnames) !== 'app.test')
+          .map(({ parentRefs }) => (parentRefs as Fields[])[0]?.['name']);
+      expect(await parents({})).to.deep.equal(names);
+      for (const gateways of [true, false])
+        for (const [index, name] of classes.entries())
+          expect(await parents({ gateways, class: name })).to.deep.equal([names[index]]);
+    });
+
+  it('keep a host that another namespace shares, unless they would evade its restriction', async () => {
+    const backend = { service: { name: 'echo', port: { number: 80 } } };
+    const rules = [{ host: 'wiki.test', http: { paths: [{ path: '/api', pathType: 'Prefix', backend }] } }];
+    for (const [annotations, isClosed] of [
+      [{}, false],
+      [{ [`${ROUTER}.middlewares`]: 'shop-office@kubernetescrd' }, true],
+      [{ [`${ROUTER}.middlewares`]: 'login@file' }, true],
+      [{ 'ingress.kubernetes.io/whitelist-source-range': '192.0.2.0/24' }, true],
+    ] as const) {
+      const spec = { ingressClassName: 'traefik', rules };
+      const api = k8s.manifest('Ingress networking.k8s.io/v1', 'team/api', spec, { annotations });
+      const objects = [ingress('wiki'), api, k8s.service('team/echo'), OFFICE, ...installed()];
+      const { specs, report } = await convert(objects, INGRESSES_ONLY);
+      const wiki = specs('HTTPRoute').find((one) => !JSON.stringify(one).includes('/api'));
+      expect(JSON.stringify(wiki).includes('ExtensionRef'), report).to.equal(isClosed);
+      expect(linesOf(report, 'shares a host with Ingress team/api').join()).to.match(
+        isClosed ? /^CLOSED/ : /^DIFFERS/,
+      );
+    }
+  });
+
   it('are named if they own a Certificate', async () => {
     const { report } = await convert([
       ingress('wiki', {}, { 'cert-manager.io/cluster-issuer': 'acme' }),

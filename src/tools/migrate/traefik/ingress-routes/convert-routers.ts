@@ -6,7 +6,7 @@ import { sortedBy } from '../../../../shared/util/collections/collections.js';
 import { describe, type SourceObject, type Workspace } from '../../conversion.js';
 import { type Installation, reportMissingInstallation } from '../installation/installations.js';
 import { reportInstallation } from '../installation/report-settings.js';
-import { classOf, classOfInstallation, isClassless, selectTraefiks } from '../installation/selection.js';
+import { assumedSources, classOf, isClassless, selectTraefiks } from '../installation/selection.js';
 import { otherRouters } from '../other-routers.js';
 import { defaultsOf, isIngress } from '../references.js';
 import { GatewayBuilder } from './gateway-builder.js';
@@ -27,36 +27,33 @@ export function convertRouters(
       ? isIngress(one) && ingressKeys.has(keyOf(one))
       : (settings.fromClass ?? classOf(one)) === classOf(one);
   const all = sourcesOf(workspace).map((one) => selectTraefiks(one, installations, workspace));
-  const unmatched = all.filter(({ serving, problem }) => serving.length === 0 && problem === undefined);
+  const unmatched = all.flatMap(({ source, serving, problem }) => (serving[0] || problem ? [] : source));
   const handled: SourceObject[] = [];
-  const build = (className: string, sources: readonly SourceObject[], traefik?: Installation): void => {
-    handled.push(...sources);
+  const build = (sources: readonly SourceObject[], traefik?: Installation): void => {
+    // A Traefik that is not selected still takes its names, so that one run's output never replaces another's.
+    const target = sources.some(isSelected) ? workspace : workspace.discarded();
+    if (target === workspace) handled.push(...sources);
+    if (traefik) reportInstallation(traefik, target, true);
     // Without settings, a class of Ingresses may belong to the same Traefik as any other Ingress or IngressRoute.
     const rivalKinds = !traefik && sources.every(isIngress) ? ['Ingress', 'IngressRoute'] : ['Ingress'];
-    const rivals = unmatched.flatMap(({ source }) =>
-      rivalKinds.includes(source.kind) && !sources.includes(source) ? source : [],
-    );
-    const others = otherRouters([...rivals, ...cluster.HTTPRoute.values()], workspace);
-    new GatewayBuilder(className, { sources, traefik, others }, workspace).build();
+    const rivals = unmatched.filter((one) => rivalKinds.includes(one.kind) && !sources.includes(one));
+    const others = otherRouters([...rivals, ...cluster.HTTPRoute.values()], target);
+    new GatewayBuilder({ sources, traefik, others }, target).build();
   };
-  for (const traefik of installations) {
-    const sources = all.flatMap(({ source, serving }) => (serving.includes(traefik) ? source : []));
-    if (!sources.some(isSelected)) continue;
-    reportInstallation(traefik, workspace, true);
-    build(classOfInstallation(traefik), sources, traefik);
-  }
+  const servedBy = (traefik: Installation): readonly SourceObject[] =>
+    all.flatMap(({ source, serving }) => (serving.includes(traefik) ? source : []));
+  // A Traefik with IngressRoutes is named first, so that the Ingresses of another do not rename its Gateway.
+  for (const traefik of sortedBy(installations, (one) => String(servedBy(one).every(isIngress))))
+    if (servedBy(traefik).length > 0) build(servedBy(traefik), traefik);
   // The default TLSOption is a setting for every Ingress, even if Traefik's workload is not in the input.
   const hasClientAuth = defaultsOf('TLSOption', workspace).some(({ spec }) => 'clientAuth' in spec);
-  const assumed = ingressKeys && !hasClientAuth ? [] : unmatched;
+  const assumed = ingressKeys && !hasClientAuth ? [] : assumedSources(unmatched, workspace);
   // Each class may have its own Traefik, and one of them may be private.
-  for (const [className, group] of Map.groupBy(assumed, ({ source }) => classOf(source))) {
-    const sources = group.flatMap(({ source, namesTraefik }) =>
-      namesTraefik || isClassless(source) ? source : [],
-    );
+  for (const [className, sources] of Map.groupBy(assumed, classOf)) {
     const example = sources.find(isSelected);
-    if (!example || !group.some(({ namesTraefik }) => namesTraefik)) continue;
+    if (!example) continue;
     reportMissingInstallation(`the class ${className} (such as ${describe(example)})`, workspace);
-    build(className, sources);
+    build(sources);
   }
   for (const { source, problem = '' } of all.filter((one) => one.problem && isSelected(one.source))) {
     handled.push(source);

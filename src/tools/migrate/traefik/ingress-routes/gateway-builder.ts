@@ -18,6 +18,7 @@ import {
 } from '../installation/entry-point-settings.js';
 import type { Installation } from '../installation/installations.js';
 import { remedyFor, reportEntryPoint } from '../installation/report-settings.js';
+import { classOfGateway } from '../installation/selection.js';
 import { isIngress } from '../references.js';
 import { dependentIssuers } from '../issuers.js';
 import type { OtherRouter } from '../other-routers.js';
@@ -73,10 +74,11 @@ export class GatewayBuilder {
   readonly #handled = new Set<Router>();
   #termination: Termination | undefined;
 
-  constructor(className: string, input: GatewayInput, workspace: Workspace) {
+  constructor(input: GatewayInput, workspace: Workspace) {
     const { sources, traefik } = input;
     const { gatewayNamespace: namespace } = workspace.settings;
-    const name = workspace.freeName('Gateway', namespace, `${toLabel(className)}-ingressroutes`);
+    const label = toLabel(classOfGateway(sources, traefik));
+    const name = workspace.freeName('Gateway', namespace, `${label}-ingressroutes`);
     this.#workspace = workspace;
     this.#gateway = { apiVersion: `${GATEWAY_GROUP}/v1`, kind: 'Gateway', metadata: { name, namespace } };
     const routers = sources.flatMap((one) =>

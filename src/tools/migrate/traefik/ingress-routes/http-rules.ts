@@ -12,6 +12,7 @@ import {
   type RuleListener,
 } from '../../convert-rule.js';
 import type { Match } from '../precedence.js';
+import { isIngress } from '../references.js';
 import { covers, inOrder, mayOverlap } from './order.js';
 import type { Router } from './routers.js';
 import { type Selector, toSelector, withListMembers } from './selector.js';
@@ -56,7 +57,7 @@ export function convertHttpRouters(routers: readonly Router[], listener: RuleLis
       const { source, path, conversion } = entry.router;
       const reason = misordered.has(entry)
         ? 'would take requests from a route with a higher priority: shorten the patterns of its host'
-        : (sharingProblem(entry, entries) ?? queryProblem(entry, entries, convert));
+        : (sharingProblem(entry, entries, convert) ?? queryProblem(entry, entries, convert));
       if (reason === undefined) return { source, hostname, converted: convert(entry, match) };
       conversion.workspace.reportClosed(source, `${path} ${reason}`);
       return { source, hostname, converted: closedBy(convert(entry, match), source) };
@@ -253,19 +254,24 @@ function withFallback(entries: readonly Entry[]): readonly Entry[] {
   return [...entries, { ...everything, router: excluding.router, refusal: 404 }];
 }
 
-/** On the shared address, one namespace owns a hostname, and its rules would get the requests of the others. */
-function sharingProblem(entry: Entry, all: readonly Entry[]): string | undefined {
-  const { source, conversion } = entry.router;
+/** On the shared address, one namespace owns a hostname. Its Ingress may get the requests of another that restricts no more. */
+function sharingProblem(entry: Entry, all: readonly Entry[], convert: RuleConverter): string | undefined {
+  const { source, path, conversion } = entry.router;
   if (conversion.workspace.settings.sharesHosts) return undefined;
-  const rival = all
+  const problemWith = ({ router }: Entry): string =>
+    `shares a host with ${describe(router.source)}: use the class trickster-dedicated, or set cross_namespace_paths in the configuration file`;
+  const mustClose = (one: Entry): boolean =>
+    ![source, one.router.source].every(isIngress) ||
+    convert(one, one.match).isClosed ||
+    evades(entry, one, convert);
+  const rivals = all
     .slice(0, all.indexOf(entry))
-    .find(
+    .filter(
       (one) => one.router.source.metadata.namespace !== source.metadata.namespace && mayOverlap(one, entry),
     );
-  return (
-    rival &&
-    `shares a host with ${describe(rival.router.source)}: use the class trickster-dedicated, or set cross_namespace_paths in the configuration file`
-  );
+  const rival = rivals.find(mustClose);
+  if (!rival && rivals[0]) conversion.workspace.report(source, `${path} ${problemWith(rivals[0])}`);
+  return rival && problemWith(rival);
 }
 
 type RuleConverter = (entry: Entry, match: Match) => ConvertedRule;

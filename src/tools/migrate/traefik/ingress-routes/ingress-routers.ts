@@ -8,6 +8,7 @@ import { takeAnnotations } from '../../ingress-annotations.js';
 import { escapeRegex } from '../../regex-snippets.js';
 import { SpecReader } from '../../spec-reader.js';
 import type { Installation } from '../installation/installations.js';
+import { isClassless } from '../installation/selection.js';
 import { listOf } from '../router-annotations.js';
 import { readHead, readMiddlewares, readRoute, type Router } from './routers.js';
 
@@ -24,7 +25,8 @@ export function readIngress(source: SourceObject, workspace: Workspace, traefik?
   const ingress = workspace.cluster.Ingress.get(keyOf(source));
   if (!ingress) return [];
   const common = new Conversion(workspace, { namespace, routeKind: 'HTTPRoute' });
-  const annotations = takeAnnotations(ingress, CONVERTED, OF_SERVICE, common);
+  const reading = { serviceKeys: OF_SERVICE, isClassless: isClassless(source) };
+  const annotations = takeAnnotations(ingress, CONVERTED, reading, common);
   const readRouter = (spec: SpecReader) => [readHead(spec, traefik), readMiddlewares(spec, traefik)] as const;
   const fields = routerFieldsOf(annotations);
   const [head, middlewares] = SpecReader.read({ ...source, spec: fields }, common, readRouter, 'router');

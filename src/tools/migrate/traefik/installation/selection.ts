@@ -11,8 +11,6 @@ import { findWorkloads, type Installation } from './installations.js';
 export interface Selection {
   readonly source: SourceObject;
   readonly serving: readonly Installation[];
-  /** It is false for an Ingress whose class and annotations do not point to Traefik. */
-  readonly namesTraefik: boolean;
   /** Says why no Traefik serves the source. It is undefined if the source's Traefik may be missing from the input. */
   readonly problem?: string | undefined;
 }
@@ -44,11 +42,14 @@ function explicitClassOf({ metadata, spec: { ingressClassName: name } }: SourceO
   return typeof name === 'string' ? name : (metadata.annotations?.[LEGACY_CLASS_ANNOTATION] ?? '');
 }
 
-/** The class of a Traefik's IngressRoutes names its Gateway. */
-export function classOfInstallation(traefik: Installation): string {
-  return filterOf(traefik, 'providers.kubernetesCRD.ingressClass') || DEFAULT_CLASS;
+/** The class of a Traefik's IngressRoutes names its Gateway. If it serves none, the class of its Ingresses does. */
+export function classOfGateway(sources: readonly SourceObject[], traefik?: Installation): string {
+  const source = sources.find((one) => !isIngress(one)) ?? sources[0];
+  if (!source || !traefik) return source ? classOf(source) : DEFAULT_CLASS;
+  return filterOf(traefik, `${providerOf(source)}.ingressClass`) || DEFAULT_CLASS;
 }
 
+/** Traefik serves an Ingress without a class unless its settings exclude it, whatever annotations the Ingress has. */
 export function selectTraefiks(
   source: SourceObject,
   all: readonly Installation[],
@@ -56,7 +57,7 @@ export function selectTraefiks(
 ): Selection {
   const { cluster, settings } = workspace;
   const className = explicitClassOf(source);
-  const namesTraefik = !isIngress(source) || pointsToTraefik(source, className, cluster);
+  const namesTraefik = pointsToTraefik(source, className, cluster);
   const servesClass = (traefik: Installation): boolean => {
     // The settings that are not read may turn on the provider for Ingresses, as the chart does.
     if (!traefik.settings.isOn(providerOf(source)) && (traefik.isComplete || !isIngress(source)))
@@ -72,7 +73,7 @@ export function selectTraefiks(
   const matching = ofClass.filter((one) => excludingSetting(one, source) === undefined);
   // Incomplete settings may divide the routes between several Traefiks, but they drop none.
   const serving = matching.length > 0 ? matching : ofClass.filter(({ isComplete }) => !isComplete);
-  const selection = { source, serving, namesTraefik };
+  const selection = { source, serving };
   if (serving.length > 0 || !namesTraefik) return selection;
   const [setting] = ofClass.flatMap((one) => excludingSetting(one, source) ?? []);
   const remedy = 'delete it, or add the Traefik that serves it';
@@ -82,6 +83,13 @@ export function selectTraefiks(
   const knowsAll = isComplete && (settings.hasAllWorkloads || className === '');
   const problem = `no Traefik in the input serves its class: delete it, or pass --class ${classOf(source)} for a Traefik elsewhere`;
   return knowsAll && settings.fromClass === undefined ? { ...selection, problem } : selection;
+}
+
+/** Returns the sources of the Traefiks that the input lacks. If the default class has one, it serves those without a class. */
+export function assumedSources(all: readonly SourceObject[], { cluster }: Workspace): SourceObject[] {
+  const named = new Set(all.filter((one) => pointsToTraefik(one, explicitClassOf(one), cluster)));
+  const hasDefault = [...named].some((one) => classOf(one) === DEFAULT_CLASS);
+  return all.filter((one) => named.has(one) || (hasDefault && isClassless(one)));
 }
 
 /** A setting with a placeholder excludes nothing, as if Traefik were not in the input. */
