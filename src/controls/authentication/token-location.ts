@@ -78,10 +78,17 @@ export function removeOtherTokens(location: TokenLocation, request: RequestHead,
   }
 }
 
-/** A backend may find a token behind any scheme. Its payload is a JSON object (RFC 7519 section 7.2). */
+/**
+ * A backend may find a token behind any scheme. Its payload is a JSON object (RFC 7519 section 7.2), and PHP decodes it
+ * without the characters that base64 lacks.
+ */
 function containsJwt(text: string): boolean {
-  const isObject = (part: string): boolean =>
-    Buffer.from(part, 'base64url').toString().trimStart().startsWith('{');
+  const isObject = (part: string): boolean => {
+    const json = Buffer.from(part.replace(/[^\w+/-]/g, ''), 'base64')
+      .toString()
+      .trim();
+    return /^\{\s*"/.test(json) && json.endsWith('}');
+  };
   return text.split('.').slice(1).some(isObject);
 }
 

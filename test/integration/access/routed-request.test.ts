@@ -6,6 +6,7 @@ import { expect } from 'chai';
 import { AccessFixture, BASIC, passwordOf, TestIssuer } from '../../support/access/access-fixture.js';
 import { SENDERS } from '../../support/access/send-lines.js';
 import { decodeCheck, encodeVerdict } from '../../support/engine/ext-authz.js';
+import { until } from '../../support/until.js';
 
 const AUTH = { name: 'auth', port: 80 };
 
@@ -132,6 +133,11 @@ describe('the description of a request', function () {
       expect(JSON.parse(body)).to.include({ 'x-forwarded-host': 'forged.test', 'x-original-uri': '/forged' });
     });
 
+  it('has no alias beside a header that a gRPC service has checked', async () => {
+    const { body } = await fixture.send({ host: 'grpc.test', headers: { 'x-tenant': 'a', x_tenant: 'b' } });
+    expect(JSON.parse(body)).to.include({ 'x-tenant': 'a' }).and.not.have.property('x_tenant');
+  });
+
   it('can name the public host of a CDN with setHeaders', async () => {
     await fixture.send({ host: 'cdn.test', headers: FORGED });
     expect(seen['x-forwarded-host']).to.equal('www.test');
@@ -173,6 +179,23 @@ describe('the headers that a backend gets', function () {
     fixture.route(name);
     fixture.traffic(name, policy);
   }
+  let mirrored: IncomingHttpHeaders | undefined;
+  fixture.service('auth', (_request, response) => response.end());
+  fixture.service('copies', ({ headers }, response) => {
+    mirrored = headers;
+    response.end();
+  });
+  const externalAuth = { protocol: 'HTTP', backendRef: AUTH, http: { allowedHeaders: ['X-Key'] } };
+  const requestMirror = { backendRef: { name: 'copies', port: 80 } };
+  fixture.route('checked', [
+    {
+      filters: [
+        { type: 'ExternalAuth', externalAuth },
+        { type: 'RequestMirror', requestMirror },
+      ],
+    },
+  ]);
+  fixture.traffic('checked', READERS.limit);
   fixture.route('tokens');
   const tokenFrom = ['cookie:token', 'query:token', 'header:Authorization'];
   fixture.traffic('tokens', {
@@ -235,6 +258,12 @@ describe('the headers that a backend gets', function () {
     ).to.equal(429);
   });
 
+  it('have no alias that a service has not checked, although a rate limit has read it, and neither has a mirror', async () => {
+    expect(await seenBy('checked', '/', [['X.Key', 'b']])).not.to.have.property('x.key');
+    await until(() => mirrored !== undefined);
+    expect(mirrored).not.to.have.property('x.key');
+  });
+
   it("have no alias of the listener's header for the client address", async () => {
     const headers: [string, string][] = [
       ['CF-Connecting-IP', '192.0.2.1'],
@@ -255,9 +284,14 @@ describe('the headers that a backend gets', function () {
       cookie: cookie[1],
       authorization: 'Basic YTpi',
     });
+    for (const authorization of ['Digest realm="api.example.com"', 'ApiKey id1.e4f09a77c2'])
+      expect(await seenBy('tokens', '/', [cookie, ['Authorization', authorization]])).to.include({
+        authorization,
+      });
     const twice: [string, string][] = [
       ['Authorization', 'Bearer other'],
       ['Authorization', 'bearer\tother'],
+      ['Authorization', (await issuer.sign({ sub: 'admin' })).replace('.', '.=')],
       ['Authorization', await issuer.sign({ sub: 'admin' })],
       ['Authorization', `JWT ${await issuer.sign({ sub: 'admin' })}`],
     ];

@@ -32,15 +32,18 @@ export function valuesOfEverySpelling(fields: Fields, name: string): readonly st
   return values;
 }
 
-/**
- * Removes a request header in every spelling, and keeps it out of the request's trailers. `X-A` stays if a step has read
- * it and then replaces `X_A`, as `proxy_set_header X_A $http_x_a` does.
- */
+/** Removes a request header in every spelling, and keeps it out of the request's trailers. */
 export function removeEverySpelling(fields: Fields, name: string): void {
   fields.remove(name);
-  for (const other of otherSpellings(fields, name))
-    if (isAlias(other) || fields.guardedNames?.has(other) !== true) fields.remove(other);
+  removeOtherSpellings(fields, name);
   (fields.replacedNames ??= []).push(name);
+}
+
+/** The spelling with hyphens stays if a step has read it, as in `proxy_set_header X_A $http_x_a`. */
+function removeOtherSpellings(fields: Fields, name: string, kept: readonly string[] = NONE): void {
+  for (const other of otherSpellings(fields, name))
+    if (!kept.includes(other) && (isAlias(other) || fields.guardedNames?.has(other) !== true))
+      fields.remove(other);
 }
 
 /** Sets request headers. All are removed before any is added, so a list can set two spellings of one name. */
@@ -62,13 +65,10 @@ export function guardTrailers(fields: Fields, isGuarded: TrailerTest): void {
   (fields.guardedNames ??= new Set()).add(isGuarded);
 }
 
-/** Removes the spellings of guarded headers that no step has read or set. Call it once all request steps have run. */
+/** Removes the client's other spellings of guarded headers. Call it once all request steps have run. */
 export function removeUnreadSpellings(fields: Fields): void {
   const { guardedNames, replacedNames } = fields;
   if (!guardedNames) return;
-  for (const name of guardedNames) {
-    if (typeof name !== 'string') continue;
-    for (const other of otherSpellings(fields, name))
-      if (!guardedNames.has(other) && replacedNames?.includes(other) !== true) fields.remove(other);
-  }
+  for (const name of guardedNames)
+    if (typeof name === 'string') removeOtherSpellings(fields, name, replacedNames);
 }

@@ -267,6 +267,7 @@ export class RequestStages {
     const copies = this.#mirrors?.copy(exchange.request) ?? [];
     this.#mirrors = undefined;
     if (copies.length > 0) keepCharges(exchange);
+    for (const { head } of copies) removeUnreadSpellings(head.fields);
     const sendAll = (allowed: readonly MirrorCopy[]): void => {
       if (exchange.closed || exchange.response.responded) return;
       for (const { head, send } of allowed) send(head);

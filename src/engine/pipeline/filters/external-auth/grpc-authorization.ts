@@ -69,7 +69,8 @@ export class GrpcAuthorization implements Authenticator {
     body: Buffer | undefined,
   ): Promise<Verdict> {
     const { cdnLoop, rule } = exchange;
-    guardCheckedHeaders(exchange.request.fields, this.#filter.allowedRequestHeaders);
+    const { allowedRequestHeaders: listed } = this.#filter;
+    guardCheckedHeaders(exchange.request.fields, listed.length > 0 ? listed : undefined);
     const message = framed(
       encodeCheckRequest(exchange, this.#allowedHeaders(envoyFields(exchange, request)), body, request),
     );
