@@ -69,7 +69,9 @@ const BY_REASON = {
   EndpointsFailing: degraded('Check the backend’s logs, and the health check in its policy.'),
   FilterNotFound: closed('Create or correct the TricksterFilter in the namespace of the route.'),
   FiltersDisabled: closed('Set the class parameter filters to true, or remove the filter.'),
-  HostnameConflict: closed('Remove or change one of the two. Of two objects, the older one takes precedence.'),
+  HostnameConflict: closed(
+    'Remove or change one of the two. Of two objects, the older one takes precedence.',
+  ),
   IdentityNotAvailable: closed('Move ExternalAuth from the backendRef to the filters of the rule.'),
   IgnoredSetting: ignored(
     'Remove the key from the ConfigMap, and use the replacement if the message names one.',

@@ -88,11 +88,15 @@ function areDistinct(listeners: readonly ListenerNode[]): boolean {
 }
 
 function otherProtocol(port: number, competitor: ListenerNode): Verdict {
-  return protocolConflict(`Port ${port} is also used by ${nameOf(competitor)} with a different protocol, so neither is served`);
+  return protocolConflict(
+    `Port ${port} is also used by ${nameOf(competitor)} with a different protocol, so neither is served`,
+  );
 }
 
 function sameHostname(listener: ListenerNode, competitor: ListenerNode): Verdict {
-  return hostnameConflict(`${describeLocation(listener)} is also used by ${nameOf(competitor)}, so neither is served`);
+  return hostnameConflict(
+    `${describeLocation(listener)} is also used by ${nameOf(competitor)}, so neither is served`,
+  );
 }
 
 export interface AddressedListener {
