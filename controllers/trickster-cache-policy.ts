@@ -12,7 +12,7 @@ import { reconcile, type Reconciled } from './reconcile.js';
 /**
  * A TricksterCachePolicy turns caching on for its targets.
  *
- * The check parses durations, sizes and cache key settings, and lists the targets. An invalid policy turns caching off.
+ * The check parses durations, sizes and cache key settings, and lists the targets. An invalid policy caches nothing.
  * The aggregator looks up the named caches and merges the policies that apply to each rule.
  */
 @injectable()

@@ -4,6 +4,7 @@ import type { TSchema } from '@sinclair/typebox';
 import { isRecord } from '../../shared/util/is-record.js';
 import { someField } from '../../shared/util/some-field.js';
 import { nearest } from '../../shared/util/text/nearest.js';
+import { mayLimitSharing } from '../apis/policy/sharing-limits.js';
 import { cachePolicySettings } from '../apis/policy/trickster-cache-policy.js';
 import {
   ACCESS_CONTROL_FIELDS,
@@ -26,20 +27,7 @@ const ACCESS_ANNOTATION = /auth-|source-range|required-policies|modsecurity|snip
 const ANNOTATION_PREFIX = /^[\w-]+\.[\w.-]+\//;
 const REQUIRED_POLICIES = 'trickstercache.org/required-policies';
 const TARGET_FIELDS = ['targetRefs', 'targetSelectors'];
-/** Without these settings of a cache policy, no response is shared more widely. */
-const HARMLESS_CACHE_FIELDS = [
-  ...TARGET_FIELDS,
-  'cacheName',
-  'defaultTTL',
-  'maxTTL',
-  'invalidation',
-  'provider',
-  'resultHeader',
-];
-
-const RESTRICTING_CACHE_FIELDS = Object.keys(cachePolicySettings).filter(
-  (field) => !HARMLESS_CACHE_FIELDS.includes(field),
-);
+const CACHE_FIELDS = Object.keys(cachePolicySettings);
 const HTTP_FIELDS = ROUTE_FIELDS.filter((field) => !ADDRESS_FIELDS.includes(field));
 const SPEC_SCHEMA: TSchema = TricksterTrafficPolicySchema.properties.spec;
 const OBJECT_FIELDS = ['apiVersion', 'kind', 'metadata', 'spec', 'status'];
@@ -91,12 +79,12 @@ function policyRestricts(raw: RawObject, spec: RawObject, kind: string): boolean
       someField(raw, (field) => isAnyOf(field, ACCESS_CONTROL_FIELDS) || /Snippets?$/.test(field))
     );
   return (
-    !Object.entries(spec).every(isHarmlessCacheSetting) ||
+    mayLimitSharing(spec) ||
     someField(
       raw,
       (field, value) =>
-        isAnyOf(field, RESTRICTING_CACHE_FIELDS) &&
-        !isHarmlessCacheSetting([field, value]) &&
+        isAnyOf(field, CACHE_FIELDS) &&
+        mayLimitSharing({ [field]: value }) &&
         // That is the label in a selector.
         !(field === 'key' && typeof value === 'string'),
     )
@@ -152,13 +140,6 @@ function isPolicyWithoutKind({ kind, spec }: RawObject): boolean {
 function specRestricts(spec: RawObject, kind: unknown): boolean {
   const rules = kind === 'HTTPRoute' || kind === 'GRPCRoute' ? spec['rules'] : undefined;
   return hasAccessControl(spec) || (Array.isArray(rules) && rules.filter(isRecord).some(isBlockingRule));
-}
-
-function isHarmlessCacheSetting([field, value]: readonly [string, unknown]): boolean {
-  if (field === 'handler') return String(value).toLowerCase() === 'proxycache';
-  if (field === 'freshness') return isRecord(value) && Object.entries(value).every(isHarmlessCacheSetting);
-  // A lifetime of 0 turns caching off.
-  return isAnyOf(field, HARMLESS_CACHE_FIELDS) && !/^"?0[a-z]*"?$/.test(JSON.stringify(value));
 }
 
 /** A rule without backends keeps its requests from a broader rule, and a redirect to HTTPS keeps them from clear text. */

@@ -104,6 +104,7 @@ export class DeltaCache {
     if (!backend || !policy || !route || !provider?.concerns(request.method, path)) return PASS;
     const plan = this.#plans.of(route.rule, backend, policy);
     const { store } = plan;
+    if (policy.handler === 'proxy') return this.#withinLimits({ exchange, plan, provider }, () => PASS);
     if (!store) return PASS;
     const permit = permitQuery(exchange, plan);
     if (typeof permit === 'string') return this.#bypass({ exchange, plan, provider }, permit);
@@ -116,10 +117,13 @@ export class DeltaCache {
 
   /** The limits of the policy also apply to a request that may not use the cache. */
   #bypass(client: LimitedQuery, reason: CacheReason): CacheVerdict {
-    const forward = (): CacheVerdict => {
+    return this.#withinLimits(client, () => {
       client.plan.queries.recordPassed(reason);
       return (reason === 'authorization' ? pass : passUnchanged)(client, reason);
-    };
+    });
+  }
+
+  #withinLimits(client: LimitedQuery, forward: () => CacheVerdict): CacheVerdict {
     if (!hasLimits(client.plan.policy)) return forward();
     return this.#withBody(client, (body) => this.#enforceLimits(client, undefined, body) ?? forward());
   }
@@ -229,6 +233,7 @@ export class DeltaCache {
 }
 
 function passUnread(client: LimitedQuery): CacheVerdict {
+  if (client.plan.policy.handler === 'proxy') return PASS;
   client.plan.queries.recordPassed('form-size');
   return pass(client, 'form-size');
 }

@@ -33,6 +33,8 @@ export interface CachePolicy {
   /** Range queries that are longer, or have more steps, are rejected. 0 means no limit. */
   readonly maxQueryRangeMs?: number;
   readonly maxQueryPoints?: number;
+  /** These limits apply although the handler is `proxy`, because a refused policy has turned caching off. */
+  readonly keepsQueryLimits?: boolean;
   /** With `maxQueryRangeMs`, queries whose range cannot be read are rejected too. */
   readonly rejectsUnknownRange?: boolean;
   /** Whether cached points are compared with the backend and repaired. Default: true. */

@@ -17,6 +17,7 @@ const CACHE_POLICY: Readonly<Record<Exclude<keyof CachePolicy, 'key'>, Term>> = 
   servePartial: 'timeSeries.servePartial',
   maxQueryRangeMs: 'timeSeries.maxQueryRange',
   maxQueryPoints: 'timeSeries.maxPoints',
+  keepsQueryLimits: 'query limits without caching',
   rejectsUnknownRange: ['timeSeries.unknownRange', 'Allow', 'Reject'],
   selfCheck: 'timeSeries.selfCheck',
   selfCheckPercent: 'timeSeries.selfCheckPercent',

@@ -134,7 +134,7 @@ statuses:
           name: a
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - 'Accepted False Invalid: spec.maxTTL: "60" is not a duration with a unit; caching is off for the targets'
+          - 'Accepted False Invalid: spec.maxTTL: "60" is not a duration with a unit'
           - "Effective False NotAccepted: The policy is not in effect; see its Accepted condition"
           - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: TricksterCachePolicy ns/invalid-header
@@ -362,7 +362,7 @@ statuses:
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
   - "Warning HTTPRoute ns/shop NoEndpoints: Service ns/a has no ready endpoint for port 80; its share of requests gets 503"
-  - 'Warning TricksterCachePolicy ns/invalid-duration Invalid: spec.maxTTL: "60" is not a duration with a unit; caching is off for the targets'
+  - 'Warning TricksterCachePolicy ns/invalid-duration Invalid: spec.maxTTL: "60" is not a duration with a unit'
   - 'Warning TricksterCachePolicy ns/invalid-header Invalid: spec.responseHeaders: "x-a" is listed more than once; caching is off for the targets'
   - "Warning TricksterCachePolicy ns/invalid-ingress TargetNotFound: Ingress ns/a in spec.targetRefs does not exist"
   - 'Warning TricksterCachePolicy ns/invalid-kind Invalid: spec.targetRefs[1].kind must be one of Gateway, HTTPRoute, Service, Ingress, not "GRPCRoute"; caching is off for the targets'

@@ -58,6 +58,23 @@ function clickhouse(workers: number, policy: Partial<CachePolicy>) {
 describe('queries that cannot be split', function () {
   this.timeout(60_000);
 
+  describe('while a refused policy turns caching off', () => {
+    const { state, send } = clickhouse(1, {
+      handler: 'proxy',
+      keepsQueryLimits: true,
+      maxQueryRangeMs: 86_400_000,
+      passThroughTtlMs: 60_000,
+    });
+
+    it('are subject to maxQueryRange, and are not stored', async () => {
+      const year = 'SELECT * FROM m WHERE ts > now() - INTERVAL 365 DAY FORMAT Native';
+      const long = TOP + ' '.repeat(100_000);
+      expect((await send(year)).status).to.equal(400);
+      for (const query of [TOP, TOP, long]) expect((await send(query)).status).to.equal(200);
+      expect(state.received).to.deep.equal([TOP, TOP, long]);
+    });
+  });
+
   describe('by default', () => {
     const { state, send, sendTogether } = clickhouse(1, { maxQueryRangeMs: 86_400_000 });
 

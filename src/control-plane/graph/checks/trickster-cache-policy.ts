@@ -13,6 +13,8 @@ export interface TricksterCacheCheck extends PolicyCheck {
   readonly targets: readonly PolicyTarget[];
   /** Empty when a setting or a target is invalid. */
   readonly read: ReadSettings & { readonly backends: BackendSettings };
+  /** The policy has a field, value or target that this version's CRD refuses. */
+  readonly isUnreadable: boolean;
 }
 
 export const NO_SETTINGS = { settings: {}, forwarding: {}, cachingFields: [], backends: {} };
@@ -21,13 +23,17 @@ export const NO_SETTINGS = { settings: {}, forwarding: {}, cachingFields: [], ba
 export function checkTricksterCachePolicy(policy: TricksterCachePolicy): TricksterCacheCheck {
   const targets = policyTargetsOf(policy, CACHE_POLICY_TARGETS);
   const parsed = parseCacheSettings(policy.spec);
-  const invalid =
-    'problem' in parsed
-      ? parsed.problem
-      : (backendFieldProblem(policy.spec) ?? targets.find(({ fault }) => fault)?.fault);
+  const unreadable = describeUnreadable(policy);
+  const targetFault = targets.find(({ fault }) => fault)?.fault;
+  const invalid = 'problem' in parsed ? parsed.problem : (backendFieldProblem(policy.spec) ?? targetFault);
   const read =
     'problem' in parsed || invalid
       ? NO_SETTINGS
       : { ...parsed, backends: settingsOfCachePolicy(policy.spec) };
-  return { targets, read, fault: describeUnreadable(policy) ?? invalid };
+  return {
+    targets,
+    read,
+    fault: unreadable ?? invalid,
+    isUnreadable: (unreadable ?? targetFault) !== undefined,
+  };
 }

@@ -1,4 +1,5 @@
 import { atField, type Message, suffixed } from '../../../shared/causes/problem-message.js';
+import { mayLimitSharing } from '../../apis/policy/sharing-limits.js';
 import type { TricksterCachePolicy } from '../../apis/policy/trickster-cache-policy.js';
 import type { Condition } from '../../apis/meta.js';
 import type { BackendSettings } from './backends/backend-settings.js';
@@ -28,7 +29,7 @@ export interface CachePolicyNode extends Aged, ReadSettings {
   readonly backends: BackendSettings;
   /** Why the policy is not accepted, regardless of its targets. */
   readonly refused?: Condition;
-  /** A value of the policy cannot be read. It may keep responses private, so nothing is cached for the targets. */
+  /** The policy is refused and may keep responses private, so nothing is cached for its targets. */
   readonly disablesCaching: boolean;
   readonly resolvedRefs: Condition;
   /** Describes each part that is valid but has no effect, beginning with its field. */
@@ -40,9 +41,11 @@ export function resolveCachePolicy(
   names: ConfiguredNames,
 ): CachePolicyNode {
   const { metadata } = policy;
-  const { targets, read, fault } = policy.check ?? checkTricksterCachePolicy(policy);
+  const { targets, read, fault, isUnreadable } = policy.check ?? checkTricksterCachePolicy(policy);
   const unknown = findUnknownName(read.settings, names);
-  const problem = fault ? suffixed(fault, '; caching is off for the targets') : unknown;
+  const cause = fault ?? unknown;
+  const disablesCaching = cause !== undefined && (isUnreadable || mayLimitSharing(policy.spec));
+  const problem = disablesCaching ? suffixed(cause, '; caching is off for the targets') : cause;
   const id = `${metadata.namespace}/${metadata.name}`;
   const { purgeRequests } = read.settings;
   return {
@@ -53,9 +56,9 @@ export function resolveCachePolicy(
     targets,
     ...read,
     ...(purgeRequests && { settings: { ...read.settings, purgeRequests: { ...purgeRequests, scope: id } } }),
-    ...(fault && unknown && NO_SETTINGS),
+    ...(unknown && NO_SETTINGS),
     ...(problem && { refused: cachePolicyConditions.invalid(problem) }),
-    disablesCaching: fault !== undefined,
+    disablesCaching,
     resolvedRefs:
       unknown === undefined
         ? cachePolicyConditions.resolvedRefs()

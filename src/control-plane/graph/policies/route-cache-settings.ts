@@ -174,9 +174,11 @@ class Layers {
   merged(): CacheSettings {
     const { base, series } = this.#ofClass;
     const merged = this.policies.reduce((below, { settings }) => mergeCacheSettings(below, settings), base);
-    // A more specific policy cannot turn caching on again, because it would lack the unreadable setting.
-    if (this.policies.some(({ disablesCaching }) => disablesCaching)) return { ...merged, handler: 'proxy' };
-    return merged.provider === undefined ? merged : { ...series, ...merged };
+    const settings = merged.provider === undefined ? merged : { ...series, ...merged };
+    if (!this.policies.some(({ disablesCaching }) => disablesCaching)) return settings;
+    // A more specific policy cannot turn caching on again, because it would lack the refused policy's settings.
+    const keepsQueryLimits = merged.provider !== undefined && handlerOf(merged) === 'proxycache';
+    return { ...settings, handler: 'proxy', ...(keepsQueryLimits && { keepsQueryLimits }) };
   }
 
   /** The policies that have a setting that no more specific layer overrides. */

@@ -28,23 +28,34 @@ export function decodeObject<K extends Kind>(kind: K, raw: unknown): Decoded<Obj
   return { object: { ...object, ...invalid, unsupportedFields } };
 }
 
-/** Omits each field of `spec` that has a refused value, except the targets. An unreadable selector selects its whole kind. */
+/**
+ * Omits each field of `spec` that has a refused value, but keeps every target that can be read. An unreadable selector
+ * selects its whole kind, and an unreadable section its whole object.
+ */
 function readablePart(raw: unknown, refused: readonly FieldProblem[]): unknown {
   if (!isRecord(raw) || !isRecord(raw['spec'])) return raw;
   const isRefused = (field: string): boolean =>
     refused.some(({ path }) => path.startsWith(field) && !/^\w/.test(path.slice(field.length)));
-  const fields = Object.entries(raw['spec']).filter(
-    ([name]) => name === 'targetRefs' || !isRefused(`spec.${name}`),
-  );
+  const fields = Object.entries(raw['spec']).filter(([name]) => !isRefused(`spec.${name}`));
+  const refs = listAt(raw, 'spec', 'targetRefs').flatMap((ref, index) => {
+    const [kind, name] = [textAt(ref, 'kind'), textAt(ref, 'name')];
+    if (kind === undefined || name === undefined) return [];
+    return [isRefused(`spec.targetRefs[${index}]`) ? { kind, name } : ref];
+  });
   const selectors = listAt(raw, 'spec', 'targetSelectors').flatMap((selector, index) => {
     const path = `spec.targetSelectors[${index}]`;
     if (isRefused(`${path}.kind`)) return [];
     return [isRefused(path) ? { kind: textAt(selector, 'kind') } : selector];
   });
   // Without a target, no status could report the object. It stays unreadable as a whole.
-  if (isRefused('spec.targetSelectors') && selectors.length === 0 && !raw['spec']['targetRefs']) return raw;
+  const hasTargets = refs.length + selectors.length > 0;
+  if (!hasTargets && ['spec.targetRefs', 'spec.targetSelectors'].some(isRefused)) return raw;
   return {
     ...raw,
-    spec: { ...Object.fromEntries(fields), ...(selectors.length > 0 && { targetSelectors: selectors }) },
+    spec: {
+      ...Object.fromEntries(fields),
+      ...(refs.length > 0 && { targetRefs: refs }),
+      ...(selectors.length > 0 && { targetSelectors: selectors }),
+    },
   };
 }

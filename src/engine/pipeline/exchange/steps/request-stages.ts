@@ -448,8 +448,9 @@ export class RequestStages {
     const exchange = this.#exchange;
     const { cache, sampler } = exchange.services;
     if (sampler?.isActive === true) sampler.observe(exchange);
-    if (!cache || exchange.backend?.policy?.handler !== 'proxycache' || exchange.request.upgrade !== '')
-      return true;
+    const policy = exchange.backend?.policy;
+    if (policy?.handler !== 'proxycache' && policy?.keepsQueryLimits !== true) return true;
+    if (!cache || exchange.request.upgrade !== '') return true;
     keepCharges(exchange);
     const verdict = cache.admit(exchange);
     return verdict === PASS || verdict === FETCH;

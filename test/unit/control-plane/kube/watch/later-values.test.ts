@@ -172,10 +172,13 @@ describe('a value of a later version', function () {
       for (const [path, spec] of specs) {
         const manifests = objectsWith(spec);
         const served = serve(manifests);
-        // These values replace the reference to the route.
-        if (!path.startsWith('spec.targetRefs')) {
-          expect(served.outcome, path).to.equal(outcome);
-          expect(served.status, served.status).to.include(path);
+        // A later target replaces the reference to the route, so that is added beside it.
+        const { targetRefs = [] } = spec as { targetRefs?: object[] };
+        const beside = { ...spec, targetRefs: [...targetRefs, k8s.routeRef('web')] };
+        const targeted = targetRefs.length > 0 ? serve(objectsWith(beside)) : served;
+        if (targetRefs.length > 0 || path !== 'spec.targetRefs') {
+          expect(targeted.outcome, path).to.equal(outcome);
+          expect(targeted.status, targeted.status).to.include(path);
         }
         const { text, exitCode } = await validate(manifests, served);
         expect(text).to.include(`${kind} shop/later\n  cannot be read: ${path}`);
@@ -224,6 +227,46 @@ describe('a value of a later version', function () {
         expect(outcomeWith(k8s.cachePolicy('shop/later', 'web', spec))).to.equal('not cached');
     });
 
+    it('keeps the query limits of other policies, if they applied', () => {
+      const limited = (handler: string) =>
+        serve([
+          ...site(),
+          k8s.cachePolicy('shop/limits', 'web', {
+            handler,
+            provider: 'prometheus',
+            timeSeries: { maxQueryRange: '1h' },
+          }),
+          k8s.cachePolicy('shop/later', EDGE, LATER),
+        ]).policy;
+      expect(limited('proxycache')).to.include({
+        handler: 'proxy',
+        keepsQueryLimits: true,
+        maxQueryRangeMs: 3_600_000,
+      });
+      expect(limited('proxy')).not.to.have.property('keepsQueryLimits');
+    });
+
+    for (const mistake of [
+      { cacheName: 'gone' },
+      { negativeCacheName: 'gone' },
+      { sticky: 'cookie', stickyKey: 'my session' },
+      { stickyTTL: '0s' },
+    ])
+      it(`differs from ${JSON.stringify(mistake)}, which ends caching only in a policy that limits sharing`, () => {
+        const served = (spec: object) =>
+          serve([...site(), k8s.cachePolicy('shop/later', 'web', { ...mistake, ...spec })]);
+        expect(served({ handler: 'proxycache' }).policy).to.deep.equal(serve(site()).policy);
+        expect(served({}).status).to.include('spec.').and.not.include('caching is off');
+        for (const limit of [
+          { bypass: { requestCookies: 'NeverStore' } },
+          { handler: 'proxy' },
+          { maxTTL: '0s' },
+        ]) {
+          expect(served(limit).outcome).to.equal('not cached');
+          expect(served(limit).status).to.include('caching is off');
+        }
+      });
+
     it('spares the routes that it does not target', () => {
       expect(outcomeWith(k8s.cachePolicy('shop/later', 'other', LATER))).to.equal('cached');
     });
@@ -236,6 +279,15 @@ describe('a value of a later version', function () {
     it('closes the whole kind of a selector that cannot be read', () => {
       const selector = { kind: 'HTTPRoute', matchExpressions: [{ key: 'a', operator: 'Later' }] };
       expect(serve([...site(), selecting({ kind: 'LaterRoute' }, selector)]).outcome).to.equal('closed');
+    });
+
+    it('closes a readable target beside one without a name or kind', () => {
+      for (const ref of [{ kind: 'HTTPRoute', selector: { a: 'b' } }, { name: 'other' }]) {
+        const policy = k8s.trafficPolicy('shop/later', 'web', { targetRefs: [k8s.routeRef('web'), ref] });
+        const { outcome, status } = serve([...site(), policy]);
+        expect(outcome).to.equal('closed');
+        expect(status).to.include('spec.targetRefs[1]');
+      }
     });
 
     it('is a fault of the source if no target can be read', () => {
