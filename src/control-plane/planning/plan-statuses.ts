@@ -171,9 +171,7 @@ export class StatusPlanner {
       ...graph.gateways.map((gateway) => this.#planGateway(gateway, resolutionInputs)),
       ...this.#listenerSets.plan(graph, resolutionInputs.overlaps),
       ...graph.policies.traffic.map((node) => this.#planTraffic(node)),
-      ...graph.filters.flatMap((node) =>
-        this.#ofOthers.has(keyOfRef(node.ref)) ? [] : this.#planFilter(node, isShared),
-      ),
+      ...graph.filters.map((node) => this.#planFilter(node, isShared)),
     ];
     this.#events.set('owners', this.#planEvents(graph));
     for (const [position, { events }] of [ofRoutes, ...policies].entries())
@@ -237,14 +235,17 @@ export class StatusPlanner {
     }));
   }
 
+  /** A filter that this installation does not use gets no verdict. GitOps tools still wait for its `observedGeneration`. */
   #planFilter(node: TricksterFilterNode, isShared: boolean): PlannedStatus {
-    const { ref, generation, accepted, control } = node;
-    return this.#filters.get(`${ref.namespace}/${ref.name}`, [node, isShared], () => ({
+    const { ref, generation, accepted } = node;
+    const isUsed = !this.#ofOthers.has(keyOfRef(ref));
+    const control = isUsed ? node.control : undefined;
+    return this.#filters.get(`${ref.namespace}/${ref.name}`, [node, isShared, isUsed], () => ({
       object: ref,
       generation,
       status: {
         shape: 'filter',
-        conditions: control ? [accepted, filterConditions.healthy()] : [accepted],
+        conditions: [...(isUsed ? [accepted] : []), ...(control ? [filterConditions.healthy()] : [])],
         ...(control && { revision: control.revision }),
         ...(isShared && { isShared }),
       },

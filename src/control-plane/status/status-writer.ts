@@ -16,13 +16,13 @@ import { StatusWrite, type StatusWriteOutcome } from './status-write.js';
 import type { StatusWriterOptions } from './status-writer-options.js';
 import {
   isUnwanted,
+  leavesVerdict,
   type PlanSource,
   UNSIGNED_KINDS,
   withdrawAddresses,
   type Withdrawal,
   withdrawEntries,
   withdrawListeners,
-  withdrawVerdict,
   yieldsTo,
 } from './withdrawals.js';
 
@@ -141,14 +141,11 @@ export class StatusWriter implements StatusSink {
       const text = textOf(key);
       const ingress = key.kind === 'Ingress' && source?.cluster.Ingress.get(key.key);
       if (ingress) this.#released.delete(ingress);
-      const [synced, observed] = [this.#synced.get(text), this.#options.statuses.get(key)];
       this.#synced.delete(text);
       this.#written.delete(text);
       this.#refusals.delete(text);
       this.#write.forget(text);
       this.#queue.remove(text);
-      if (key.kind === 'TricksterFilter' && synced && observed && source && isUnwanted(source, key, observed))
-        this.#queue.add(text, withdrawVerdict(key, observed, synced.stored));
     }
     if (this.#term === undefined) return;
     this.#enqueue(new Map([...this.#takeDropped(), ...changed]));
@@ -301,6 +298,11 @@ export class StatusWriter implements StatusSink {
     if (wait > 0) return wait;
 
     const key = { kind: newest.object.kind, key: objectKey(newest.object) };
+    const observed = this.#options.statuses.get(key);
+    if (observed && leavesVerdict(observed, newest, this.#synced.get(text)?.planned)) {
+      this.#markSynced(key, newest, { stored: observed.status, wrote: false });
+      return undefined;
+    }
     const outcome = await this.#write.attempt(key, newest, term);
     if (outcome.result === 'retry') {
       if (outcome.refusal !== undefined && this.#plan.byObject.has(text))

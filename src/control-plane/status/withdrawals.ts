@@ -86,20 +86,23 @@ export function withdrawListeners(
   return { ...withdrawal, requires: { status: observed.status, absentGateway: parseNamespacedName(parent) } };
 }
 
-/** The status of a filter that this installation no longer uses, unless another has replaced it since. */
-export function withdrawVerdict(key: StatusKey, observed: ObservedStatus, written: unknown): Withdrawal {
-  return {
-    ...toWithdrawal(key, observed, { shape: 'filter', conditions: [] }),
-    requires: { status: written },
-  };
+/** Whether this installation has a verdict neither to write nor to withdraw, and the filter has a current one of another. */
+export function leavesVerdict(
+  observed: ObservedStatus,
+  planned: PlannedStatus,
+  previous?: PlannedStatus,
+): boolean {
+  const hasVerdict = (one?: PlannedStatus): boolean =>
+    one?.status.shape === 'filter' && one.status.conditions.length > 0;
+  return !hasVerdict(planned) && !hasVerdict(previous) && yieldsTo(observed, planned);
 }
 
 /** A filter has one status for all installations that use it. Only a failure replaces another's success, so writes stop. */
 export function yieldsTo({ status: stored }: ObservedStatus, { status, generation }: PlannedStatus): boolean {
+  if (status.shape !== 'filter' || !status.isShared) return false;
   const verdicts = listAt(stored, 'conditions').map((one) => textAt(one, 'status'));
   const isCurrent = verdicts.length > 0 && numberAt(stored, 'observedGeneration') === generation;
-  if (status.shape !== 'filter' || !status.isShared || !isCurrent) return false;
-  return verdicts.includes('False') || !status.conditions.some(isBad);
+  return isCurrent && (verdicts.includes('False') || !status.conditions.some(isBad));
 }
 
 function toWithdrawal(

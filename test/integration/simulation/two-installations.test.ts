@@ -74,6 +74,11 @@ class Cluster {
     while ((await read()).join() !== conditions.join() && performance.now() < deadline)
       await this.simulation.pass(1_000);
     expect((await this.settled('TricksterFilter', 'sign')).conditions, when).to.deep.equal(conditions);
+    // Argo CD and Flux wait for this, also if nobody uses the filter.
+    const filter = await this.api.get(pathOf('TricksterFilter', TEAM, 'sign'));
+    expect(valueAt(filter, 'status', 'observedGeneration'), when).to.equal(
+      valueAt(filter, 'metadata', 'generation'),
+    );
   }
 
   async warningsAbout(name: string): Promise<readonly unknown[]> {
@@ -117,6 +122,8 @@ describe('two installations', function () {
 
       await cluster.install('second', FILTERS);
       await cluster.expectFilter([], 'unused');
+      await cluster.apply('TricksterFilter', 'sign', { source: `${SOURCE.source};` });
+      await cluster.expectFilter([], 'edited while unused');
       await cluster.route(['second'], 'sign');
       await cluster.expectFilter(HEALTHY, 'named by a route');
       await cluster.route(['second']);
@@ -134,8 +141,13 @@ describe('two installations', function () {
       await cluster.install('first');
       await cluster.install('second', FILTERS);
       await cluster.apply('TricksterFilter', 'sign', SOURCE);
+      await cluster.expectFilter([], 'created unused');
       await cluster.route(['second'], 'sign');
       await cluster.expectFilter(HEALTHY, 'compiled');
+      const read = (): Promise<unknown> => cluster.api.get(pathOf('TricksterFilter', TEAM, 'sign'));
+      const before = await read();
+      await cluster.install('third');
+      expect(await read(), 'a new installation leaves the verdict').to.deep.equal(before);
       await cluster.route(['first', 'second'], 'sign');
       await cluster.expectFilter(failed('FiltersDisabled'), 'used by both');
       await cluster.route(['second'], 'sign');
