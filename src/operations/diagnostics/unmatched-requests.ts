@@ -82,15 +82,18 @@ export function refusedListeners(
       .filter(({ name }) => !status.listeners.some((one) => one.name === name && one.sockets.length > 0))
       .map(({ name }) => ({ id, name, subjects }));
   });
+  const errors = known.filter(
+    ({ severity, subject, condition }) =>
+      severity === 'error' &&
+      refused.some(
+        ({ name, subjects }) => subjects.includes(subject) && (condition?.listener ?? name) === name,
+      ),
+  );
+  // A listener can be served while its Service waits for an address, so any other error is the cause.
+  const causes = errors.filter(({ id }) => id !== 'AddressNotAssigned');
   return {
     sentences: refused.map(({ id, name }) => `Listener ${name} of ${labelOf(id)} is not served.`),
-    problems: known.filter(
-      ({ severity, subject, condition }) =>
-        severity === 'error' &&
-        refused.some(
-          ({ name, subjects }) => subjects.includes(subject) && (condition?.listener ?? name) === name,
-        ),
-    ),
+    problems: causes.length > 0 ? causes : errors,
   };
 }
 

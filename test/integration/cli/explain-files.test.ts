@@ -139,6 +139,25 @@ describe('explain --source', function () {
       expect(run(['--add-missing-resources', ...words], input).stdout).to.include('matches rule 0');
     });
 
+    it('blames a missing certificate, and not the address that files cannot have', () => {
+      const tls = { certificateRefs: [{ name: 'issued-later' }] };
+      const listeners = [
+        { name: 'http', protocol: 'HTTP', port: 80 },
+        { name: 'https', protocol: 'HTTPS', port: 443, tls },
+      ];
+      const published = k8s.manifest('Service', 'trickster-gateway/trickster-gateway', {
+        type: 'LoadBalancer',
+        ports: [
+          { name: 'http', port: 80 },
+          { name: 'https', port: 443 },
+        ],
+      });
+      const input = k8s.yamlOf([k8s.gatewayClass(), k8s.gateway('shop/gw', listeners), published]);
+      const config = '--config=config/production/kustomize/trickster-gateway.yaml';
+      const { stdout } = run(['--source', '-', config, 'https://shop.test'], input);
+      expect(stdout).to.include('shop/issued-later').and.not.include('no address');
+    });
+
     it('exits with 1 for an invalid file, and with 2 for flags that do not fit', () => {
       expect(run(['--source', '-', 'http://shop.test'], LONE.replace('rules', 'rulez')).status).to.equal(1);
       for (const flags of [['--source', '-', 'examples'], ['--source=-', '--mgmt=x'], ['--config=x']])
