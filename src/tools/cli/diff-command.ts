@@ -13,7 +13,7 @@ import { type Diff, FINDING_KINDS, type Inconclusive } from '../diff/finding.js'
 import { type DiffFormat, printDiff } from '../diff/print-diff.js';
 import { memoized } from '../diff/settings.js';
 import { EXIT } from './exit-codes.js';
-import { addMissingResources } from './missing-resources.js';
+import { addMissingCertificates, addMissingResources } from './missing-resources.js';
 
 export interface DiffOptions {
   readonly output?: DiffFormat;
@@ -47,7 +47,24 @@ export function diffCommand(oldPath: string, newPath: string, options: DiffOptio
   const shared = common.length > 0 ? readObjects(common, standardInput, read) : EMPTY_CLUSTER;
   const before = overlay(shared, readObjects([oldPath], standardInput, read));
   const after = overlay(shared, readObjects([newPath], standardInput, read));
-  return diffClusters([before, after], loadOptions(options.config).options, options);
+  const sides =
+    options.standalone === true ? ([before, after] as const) : assumingCertificates(before, after);
+  return diffClusters(sides, loadOptions(options.config).options, options);
+}
+
+/** A certificate that a listener already uses, and that neither input has, is taken to be in the cluster. */
+function assumingCertificates(
+  before: ClusterSnapshot,
+  after: ClusterSnapshot,
+): readonly [ClusterSnapshot, ClusterSnapshot] {
+  const assumed = [...addMissingCertificates(before).Secret].filter(
+    ([key]) => !before.Secret.has(key) && !after.Secret.has(key),
+  );
+  const complete = (side: ClusterSnapshot): ClusterSnapshot => ({
+    ...side,
+    Secret: new Map([...side.Secret, ...assumed]),
+  });
+  return [complete(before), complete(after)];
 }
 
 export function diffClusters(

@@ -255,6 +255,19 @@ describe('diff', () => {
     );
   });
 
+  it('compares HTTPS traffic whose certificate is in neither input, unless the listener names another', () => {
+    const secure = (name: string, objects = [WEB]): string =>
+      manifests(objects, [
+        { name: 'https', port: 443, protocol: 'HTTPS', tls: { certificateRefs: [{ name }] } },
+      ]);
+    const options = { failOn: ['unprotected', 'shared', 'unreachable'] };
+    const before = secure('tls');
+    expect(runDiff(before, before, options).exitCode).to.equal(0);
+    expect(runDiff(secure('tls', [WEB, acl('x', 'web')]), before, options).text).to.contain('UNPROTECTED');
+    expect(runDiff(before, secure('tsl'), options).text).to.contain('UNREACHABLE');
+    expect(runDiff(before, before, { ...options, standalone: true }).exitCode).to.equal(1);
+  });
+
   it('exits with 1 only for the kinds in --fail-on', () => {
     const inputs = [manifests([WEB, acl('x', 'web')]), manifests([WEB])] as const;
     const codes = [[], ['unreachable'], ['unreachable', 'unprotected'], ['any']].map(
