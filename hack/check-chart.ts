@@ -10,6 +10,7 @@ import { parse, parseAllDocuments } from 'yaml';
 
 import { parseOptions } from '../src/options/parse-options.js';
 import { helm, run } from './chart/helm.js';
+import { renderUpgrade } from './chart/render-upgrade.js';
 
 const CHART = 'config/chart';
 
@@ -84,7 +85,7 @@ function renderProduction(isMonitored: boolean): readonly [chart: string, folder
   return [helm('template', 'trickster-gateway', CHART, ...values), run('kubectl', 'kustomize', folder)];
 }
 
-const checks: readonly (readonly [name: string, check: () => void])[] = [
+const checks: readonly (readonly [name: string, check: () => Promise<void> | void])[] = [
   ['helm lint', () => void helm('lint', CHART, '--strict')],
   [
     'the same objects as config/default',
@@ -260,6 +261,13 @@ const checks: readonly (readonly [name: string, check: () => void])[] = [
         expectAnnotation(pattern, 'kustomize.toolkit.fluxcd.io/prune', /^disabled$/);
       expectAnnotation(definition, 'argocd.argoproj.io/sync-options', /^Prune=false,Delete=false$/);
       expectAnnotation(workload, 'argocd.argoproj.io/sync-options', /^PruneLast=true$/);
+    },
+  ],
+  [
+    'an upgrade reads other kinds of workload only if it changes the kind, and then stops',
+    async () => {
+      assert.match(await renderUpgrade(CHART, 'Deployment', 403), /^kind: Deployment$/m);
+      await assert.rejects(renderUpgrade(CHART, 'StatefulSet', 404), /Helm would delete the serving pods/);
     },
   ],
   [
@@ -489,7 +497,7 @@ const checks: readonly (readonly [name: string, check: () => void])[] = [
 let failed = 0;
 for (const [name, check] of checks) {
   try {
-    check();
+    await check();
     console.log(`ok   ${name}`);
   } catch (error) {
     failed += 1;

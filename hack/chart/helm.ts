@@ -9,7 +9,11 @@ export function run(command: string, ...words: string[]): string {
   });
 }
 
-/** Runs the program that HELM names, or else Helm 3, which is installed on first use. */
+/** The program that HELM names, or else Helm 3, which is installed on first use. */
+export function helmPath(): string {
+  return process.env['HELM'] ?? run('hack/install-tool.sh', 'helm3').trim();
+}
+
 export function helm(...words: string[]): string {
-  return run(process.env['HELM'] ?? run('hack/install-tool.sh', 'helm3').trim(), ...words);
+  return run(helmPath(), ...words);
 }
