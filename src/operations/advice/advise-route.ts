@@ -72,10 +72,14 @@ const REFUSALS: Readonly<Record<string, string>> = {
   vary: 'Responses have Vary: *',
   stream: 'Responses are event streams',
   authenticated: 'Requests are authenticated',
+  'asset-cookie': 'Requests for static files have cookies',
   cookie: 'Requests have cookies, and may get personal responses',
   'set-cookie': 'Responses set cookies',
   'too-large': 'Responses are larger than 8 MiB',
 };
+
+const ASSET_RECIPE =
+  "give the path prefixes that everyone may read a rule with strip.cookies: ['*'], as in the recipe for assets in the caching guide";
 
 const MIB = 1024 * 1024;
 const CACHE_SIZES = [4, 16, 64, 256, 1024, 4096].map((size) => size * MIB);
@@ -239,6 +243,7 @@ function shareOf({ atRandom }: RouteTraffic, isMeant: (sample: TrafficSample) =>
 
 function remainingObstacles(traffic: RouteTraffic, scenario: Scenario): readonly Obstacle[] {
   const mayHit = hitForecast(traffic, scenario);
+  const assets = assetUrls(traffic);
   const refusalOf = (sample: TrafficSample): string => {
     const refusal = refusalUnder(scenario, sample);
     // A cookie comes first, because no remedy for the response would let this request store it.
@@ -246,13 +251,23 @@ function remainingObstacles(traffic: RouteTraffic, scenario: Scenario): readonly
       sample.refusal === '' &&
       refusal !== 'authenticated' &&
       (refusal === 'cookie' || (sample.hasPersonalCookie && !(refusal === '' && mayHit(sample))));
-    return isKeptOut ? 'cookie' : refusal;
+    if (!isKeptOut) return refusal;
+    return assets.has(sample.url) ? 'asset-cookie' : 'cookie';
   };
   const counts = Map.groupBy(traffic.atRandom, refusalOf);
   return Object.entries(REFUSALS)
     .map(([refusal, obstacle]) => ({
       obstacle,
       share: (counts.get(refusal)?.length ?? 0) / traffic.atRandom.length,
+      ...(refusal === 'asset-cookie' && { recipe: ASSET_RECIPE }),
     }))
     .filter(({ share }) => share >= MIN_SHARE);
+}
+
+/** The static files that no client was denied. They are found by URL, because a 304 has no content type. */
+function assetUrls({ byUrl, atRandom }: RouteTraffic): ReadonlySet<number> {
+  const samples = [...byUrl, ...atRandom];
+  const urlsOf = (some: readonly TrafficSample[]): Set<number> => new Set(some.map(({ url }) => url));
+  const denied = urlsOf(samples.filter(({ access }) => access !== 'content'));
+  return urlsOf(samples.filter(({ isStatic, url }) => isStatic && !denied.has(url)));
 }

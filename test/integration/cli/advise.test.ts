@@ -172,8 +172,10 @@ describeWithLoopbackRange('advise', function () {
     const board = advice.get('board');
     expect(board).to.include({ verdict: 'no-gain' }).and.not.have.property('policy');
     expect(board?.obstacles.map((one) => `${one.obstacle}: ${remedyText(one)}`).join('\n')).to.match(
-      /^Requests have cookies.*: not cached$/,
+      /^Requests for static files have cookies: .*strip\.cookies.*\nRequests have cookies.*: not cached$/,
     );
+    expect(board?.obstacles[0]?.recipe).to.contain('recipe for assets');
+    expect(board?.obstacles[0]?.share).to.be.closeTo(0.7, 0.1);
     expect(board?.assets?.prefixes.map(({ prefix }) => prefix)).to.deep.equal(['/assets']);
     expect(board!.assets!.prefixes[0]!.savedRequests / board!.requests).to.be.closeTo(0.7, 0.1);
   });

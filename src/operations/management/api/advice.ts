@@ -80,11 +80,13 @@ export interface Obstacle {
   readonly gain?: number;
   /** Why the usual remedy is not suggested. */
   readonly whyNot?: string;
+  /** A remedy that the printed policy cannot contain. */
+  readonly recipe?: string;
 }
 
-export function remedyText({ remedy, gain = 0, whyNot }: Obstacle): string {
+export function remedyText({ remedy, gain = 0, whyNot, recipe }: Obstacle): string {
   if (remedy !== undefined) return `${remedy} gains ${(100 * gain).toFixed(1)} points`;
-  return whyNot === undefined ? 'not cached' : `no remedy is suggested: ${whyNot}`;
+  return whyNot === undefined ? (recipe ?? 'not cached') : `no remedy is suggested: ${whyNot}`;
 }
 
 /** Ends the summary of a route that is cached already. The dashboard shows a link instead. */
