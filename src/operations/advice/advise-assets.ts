@@ -7,22 +7,27 @@ import type { KubernetesObject } from '../../control-plane/apis/meta.js';
 import type { TricksterCachePolicy } from '../../control-plane/apis/policy/trickster-cache-policy.js';
 import type { PassOutcome } from '../../control-plane/aggregation/control-pass.js';
 import { ASSET_CACHING, MAX_ASSET_PREFIXES } from '../../shared/ir/asset-recipe.js';
-import type { HttpRule } from '../../shared/ir/http.js';
+import type { HttpMatch, HttpRule } from '../../shared/ir/http.js';
 import { routeId } from '../diagnostics/object-ids.js';
 import { PolicyIndex } from '../diagnostics/policy-index.js';
 import type { AssetAdvice } from '../management/api/advice.js';
-import type { AssetDirectory } from './asset-prefixes.js';
+import { type AssetDirectory, TTL_MS } from './asset-prefixes.js';
 
 type Directories = readonly AssetDirectory[];
 type Manifest = KubernetesObject & { readonly spec: object };
 /** A new rule or Ingress. `source` is the rule or Ingress that it takes requests from. */
 type Target = readonly [source: string, ref: { kind: string; name: string; sectionName?: string }];
+/** The rules of a route, and those of the other routes that compete with it for a host. */
+type HostRules = Record<'rules' | 'others', readonly HttpRule[]>;
+type PolicyNeeds = Record<'hasLogin' | 'isLonger', boolean>;
 type Routing = readonly [Manifest, readonly Target[]] | string;
 
 const CONFIRM =
   'Everyone may read all files under these prefixes, no cookie changes them, and they may be five minutes old.';
 const CONFIRM_LOGIN = 'All users who pass the login at the gateway may share these files.';
 const CONFIRM_NAMES = 'The objects replace those of the same name. Add back the annotations of other tools.';
+/** These settings replace inherited lifetimes. A Service's policy takes precedence, so only `maxTTL` limits that. */
+const FIVE_MINUTES = { overrideTTL: '5m', statusTTLs: {}, maxTTL: '5m' };
 /** These annotations depend on the path, or may be set only once for a host. */
 const UNREPEATABLE = /\/(?:rewrite-target|server-snippet|server-alias)$/;
 const WITH_HEADER_VALUES = /^request(?:Headers|Rewriter)$|-snippet$|request-headers$/;
@@ -43,13 +48,22 @@ export function adviseAssets(
   const advice = { prefixes, withheld: withheld.slice(0, MAX_ASSET_PREFIXES) };
   if (prefixes.length === 0) return { ...advice, confirm: [] };
   const hasLogin = directories.some(({ files }) => files.some(({ isIdentified }) => isIdentified));
-  const confirm = hasLogin ? [CONFIRM, CONFIRM_LOGIN] : [CONFIRM];
+  const confirm = [CONFIRM, ...(hasLogin ? [CONFIRM_LOGIN] : []), ...directories.flatMap(cookielessCheck)];
   if (served === 'proxy')
     return { ...advice, confirm, flags: prefixes.map(({ prefix }) => `--assets ${prefix}`).join(' ') };
-  const routing = routingOf(id, directories, served);
-  const objects = typeof routing === 'string' ? routing : withPolicies(...routing, served, hasLogin);
+  const hostRules = rulesOf(id, served);
+  const routing = routingOf(id, directories, served, hostRules);
+  const needs = { hasLogin, isLonger: inheritsLongerLifetime(hostRules, served) };
+  const objects = typeof routing === 'string' ? routing : withPolicies(...routing, served, needs);
   if (typeof objects === 'string') return { ...advice, confirm, whyNot: objects };
   return { ...advice, confirm: [...confirm, CONFIRM_NAMES], manifests: objects.map(toYaml).join('---\n') };
+}
+
+/** The recipe removes all cookies, so a file behind the application's login would fail for signed-in users too. */
+function cookielessCheck({ prefix, files }: AssetDirectory): readonly string[] {
+  const url = files.find(({ urlToCheck }) => urlToCheck)?.urlToCheck?.replaceAll("'", '%27');
+  const text = `${prefix} has files that were never requested without cookies. The backend must answer 200 to:`;
+  return url ? [`${text} curl -gI '${url}'`] : [];
 }
 
 function toYaml({ apiVersion, kind, metadata, spec }: Manifest): string {
@@ -58,10 +72,29 @@ function toYaml({ apiVersion, kind, metadata, spec }: Manifest): string {
   return stringify(object, { aliasDuplicateObjects: false });
 }
 
-function routingOf(id: string, directories: Directories, { cluster, configuration }: PassOutcome): Routing {
-  const rules = [...configuration.routes].flatMap((route) => (routeId(route.key) === id ? route.rules : []));
+function rulesOf(id: string, { configuration }: PassOutcome): HostRules {
+  const groups = [...configuration.virtualHosts].flatMap(({ routes, precedence }) => precedence ?? [routes]);
+  const keys = new Set(groups.filter((group) => group.some((key) => routeId(key) === id)).flat());
+  const routes = [...configuration.routes].filter(({ key }) => keys.has(key));
+  const rules = routes.flatMap((route) => (routeId(route.key) === id ? route.rules : []));
+  return { rules, others: routes.flatMap((route) => (routeId(route.key) === id ? [] : route.rules)) };
+}
+
+function inheritsLongerLifetime({ rules }: HostRules, { configuration }: PassOutcome): boolean {
+  const keys = new Set(rules.flatMap((rule) => [rule, ...rule.backends].map(({ policy }) => policy)));
+  return [...configuration.policies].some(
+    ({ key, overrideTtlMs, statusTtls, heuristicPercent, maxTtlMs = Infinity }) =>
+      keys.has(key) &&
+      maxTtlMs > TTL_MS &&
+      [overrideTtlMs, statusTtls?.[200], heuristicPercent].some(Boolean),
+  );
+}
+
+function routingOf(id: string, directories: Directories, { cluster }: PassOutcome, host: HostRules): Routing {
   const isIngress = id.startsWith('Ingress/');
-  const obstacle = directories.map((one) => obstacleOf(one, rules, isIngress)).find(Boolean);
+  const obstacle = directories
+    .map((one) => conflictOf(one, host) || obstacleOf(one, host.rules, isIngress))
+    .find(Boolean);
   if (obstacle) return obstacle;
   const key = id.slice(id.indexOf('/') + 1);
   const [route, ingress] = [cluster.HTTPRoute.get(key), cluster.Ingress.get(key)];
@@ -69,18 +102,25 @@ function routingOf(id: string, directories: Directories, { cluster, configuratio
   return id.startsWith('HTTPRoute/') && route ? withAssetRules(route, directories) : 'the route is gone';
 }
 
-function obstacleOf(
-  { prefix, files }: AssetDirectory,
-  rules: readonly HttpRule[],
-  isIngress: boolean,
-): string {
-  if (files.some(({ matchedPrefix }) => matchedPrefix !== (files[0]?.matchedPrefix ?? '')))
+const covers = ({ path }: HttpMatch, prefix: string): boolean => `${prefix}/`.startsWith(`${path.value}/`);
+
+/** A new rule may take requests only from the rule that served the files. */
+function conflictOf({ prefix, files }: AssetDirectory, { rules, others }: HostRules): string {
+  const matched = files[0]?.matchedPrefix ?? '';
+  if (files.some(({ matchedPrefix }) => matchedPrefix !== matched))
     return `no single path prefix of the route matches all files of ${prefix}`;
+  const isRival = (match: HttpMatch): boolean =>
+    covers(match, prefix) && match.path.value.length >= matched.length;
+  const rivals = [...rules, ...others].flatMap(({ matches }) => matches.filter(isRival));
+  if (rivals.some(({ method, headers, queryParams }) => method ?? headers[0] ?? queryParams[0]))
+    return `a rule matches ${prefix} by header, query or method, and would lose those requests`;
+  const isShared = others.some(({ matches }) => matches.some(isRival));
+  return isShared ? `another route matches ${prefix} on one of the hosts, and could lose those requests` : '';
+}
+
+function obstacleOf({ prefix }: AssetDirectory, rules: readonly HttpRule[], isIngress: boolean): string {
   for (const { matches, sessionPersistence: session, matchesDecodedPath, backends } of rules) {
-    const covering = matches.filter(({ path }) => `${prefix}/`.startsWith(`${path.value}/`));
-    if (covering.length === 0) continue;
-    if (covering.some(({ method, headers, queryParams }) => method ?? headers[0] ?? queryParams[0]))
-      return `a rule matches ${prefix} by header, query or method, and would lose those requests`;
+    if (!matches.some((match) => covers(match, prefix))) continue;
     // Two Ingresses share a session only under the affinity of ingress-nginx.
     if (session && !(isIngress ? matchesDecodedPath : 'scope' in session))
       return 'its sessions would not cover the assets; share them as in the release guide';
@@ -143,7 +183,7 @@ function withPolicies(
   routing: Manifest,
   targets: readonly Target[],
   { cluster, statuses }: PassOutcome,
-  hasLogin: boolean,
+  needs: PolicyNeeds,
 ): readonly Manifest[] | string {
   const index = new PolicyIndex(cluster, statuses);
   const attached = targets.flatMap(([source, ref]) =>
@@ -162,18 +202,28 @@ function withPolicies(
       objects.push({ ...traffic, spec: { ...traffic.spec, targetRefs } });
     else return `${id} must apply to the assets too, but has hidden settings or too many targets`;
   }
-  const groups = (['bypass', 'strip', 'responseHeaders', 'freshness'] as const).map(
-    (name) => [name, { ...base[name], ...ASSET_CACHING[name] }] as const,
-  );
-  const key = hasLogin ? { ...base.key, authenticated: 'Shared' } : base.key;
   const refs = { targetRefs: targets.map(([, ref]) => ref), targetSelectors: undefined };
-  const spec = { ...base, ...refs, ...ASSET_CACHING, ...Object.fromEntries(groups), key };
+  const spec = withRecipe(base, refs, needs);
   const { namespace = '' } = routing.metadata;
   const metadata = { name: assetsName(routing, cluster.TricksterCachePolicy), namespace };
   const policy = { apiVersion: 'trickstercache.org/v1alpha1', kind: 'TricksterCachePolicy', metadata, spec };
   objects.push(routing, policy);
   const hidden = objects.find((one) => one.unsupportedFields ?? hasCredential(one));
   return hidden ? `the ${hidden.kind} may have a credential in a header, or has unknown fields` : objects;
+}
+
+function withRecipe(
+  base: TricksterCachePolicy['spec'],
+  refs: object,
+  { hasLogin, isLonger }: PolicyNeeds,
+): object {
+  const groups = (['bypass', 'strip', 'responseHeaders'] as const).map(
+    (name) => [name, { ...base[name], ...ASSET_CACHING[name] }] as const,
+  );
+  const key = hasLogin ? { ...base.key, authenticated: 'Shared' } : base.key;
+  const freshness = { ...base.freshness, ...ASSET_CACHING.freshness, ...(isLonger && FIVE_MINUTES) };
+  const maxTTL = isLonger ? undefined : base.maxTTL; // A policy cannot have both the alias and the field.
+  return { ...base, ...refs, ...ASSET_CACHING, ...Object.fromEntries(groups), freshness, key, maxTTL };
 }
 
 function hasCredential(object: object): boolean {

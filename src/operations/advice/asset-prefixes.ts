@@ -5,10 +5,11 @@ import { hashText } from '../../shared/util/hash.js';
 const MAX_FILES = 20_000;
 const OTHER_SLOTS = 2 ** 22;
 /** The lifetime of the recipe. */
-const TTL_MS = 5 * 60_000;
+export const TTL_MS = 5 * 60_000;
 /** Paths come from clients. Only plain ones go into a manifest or a command line. */
 const PLAIN_PATH = /^(?:\/(?!\.+(?:\/|$))[\w.~@-]+)+$/;
-const HAS_OTHERS = `it also has other responses than static files, or over ${MAX_FILES} files were requested`;
+const HAS_OTHERS = 'it also has other responses than static files';
+const IS_FULL = `not all of its files may have been compared, because the limit of ${MAX_FILES} was reached`;
 const ONLY_IMAGES = 'it has only images, as uploads do; if everyone may read them, add the prefix yourself';
 
 export interface AssetDirectory {
@@ -40,6 +41,7 @@ export class AssetStore {
   /** The directories of a route that have static files, from the top down to those that are suggested. */
   directoriesOf(route: string, observedMs: number): readonly AssetDirectory[] {
     const fetches = Math.ceil(observedMs / TTL_MS);
+    const whyOthers = this.#files.size < MAX_FILES ? HAS_OTHERS : IS_FULL;
     const search = (prefix: string, files: readonly PathSample[]): AssetDirectory[] => {
       const childOf = ({ path }: PathSample): string =>
         path.slice(0, path.indexOf('/', prefix.length + 1) + 1);
@@ -51,17 +53,18 @@ export class AssetStore {
       if (isWider || (children.size === 1 && !children.has('')) || !PLAIN_PATH.test(prefix)) return below();
       const savedRequests = files.reduce((sum, { requests }) => sum + Math.max(0, requests - fetches), 0);
       if (files.every(isImage)) return [{ prefix, files, savedRequests, whyNot: ONLY_IMAGES }];
-      const risk = riskOf(files, this.#others[slotsOf(route, prefix).at(-1) ?? 0] === 1);
+      const hasOthers = this.#others[slotsOf(route, prefix).at(-1) ?? 0] === 1;
+      const risk = riskOf(files) ?? (hasOthers ? whyOthers : undefined);
       const whyNot = risk ?? (savedRequests === 0 ? whyNoSaving(files) : undefined);
       return [{ prefix, files, savedRequests, whyNot }, ...(risk === undefined ? [] : below())];
     };
     const ofRoute = [...this.#files.values()].filter((file) => file.route === route);
     const found = [...Map.groupBy(ofRoute, ({ host, path }) => host + path).values()].flatMap((samples) => {
       // A 404 is a denial if another request got the file. Otherwise it is left out.
-      const { client, problem } = samples
+      const { client, problem, urlToCheck } = samples
         .map((one): PathSample => ({ ...one, digest: 0 }))
         .reduce(mergeSamples);
-      return client === undefined ? [] : samples.map((one) => ({ ...one, client, problem }));
+      return client === undefined ? [] : samples.map((one) => ({ ...one, client, problem, urlToCheck }));
     });
     return search('', found.sort(byRequests));
   }
@@ -79,15 +82,16 @@ function slotsOf(route: string, path: string): readonly number[] {
 
 function whyNoSaving(files: readonly PathSample[]): string {
   const { header } = files.find((file) => file.header) ?? {};
-  return header ? `the request header ${header} prevents storing` : 'no file reached the backend twice';
+  if (!header) return 'no file reached the backend twice';
+  return `the request header ${header} prevents storing: the policy's bypass lists it, or it may identify a user`;
 }
 
-function riskOf(files: readonly PathSample[], hasOthers: boolean): string | undefined {
+function riskOf(files: readonly PathSample[]): string | undefined {
   // The backend still learns the user of a login at the gateway, so a personal file would be stored for all users.
   const unsafe = files.find(({ problem, isIdentified, client }) => problem ?? (isIdentified && client !== 0));
   if (unsafe) return `${unsafe.path} ${unsafe.problem ?? 'went to only one user'}`;
   for (const [directory, some] of Map.groupBy(files, ({ path }) => path.slice(0, path.lastIndexOf('/'))))
     if (some.every(isImage) && some.filter(({ client }) => client).length > some.length / 2)
       return `${directory} may hold uploads, because most of its images went to only one client`;
-  return hasOthers ? HAS_OTHERS : undefined;
+  return undefined;
 }

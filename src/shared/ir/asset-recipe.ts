@@ -24,6 +24,8 @@ export interface PathSample {
   /** The header that would have kept the first request from storing the file. */
   readonly header: string | undefined;
   readonly isIdentified: boolean;
+  /** The URL without its query, if all requests for it had cookies. */
+  readonly urlToCheck: string | undefined;
   /** A hash of the only client that got the file; 0 for several or anonymous clients, and undefined after a 404. */
   readonly client: number | undefined;
   /** A checksum of the body, if a whole one was seen. */
@@ -38,5 +40,6 @@ export function mergeSamples(a: PathSample | undefined, b: PathSample): PathSamp
   const isSame = (b.digest ?? digest) === digest && typeof a.client === typeof b.client;
   const problem = a.problem ?? b.problem ?? (isSame ? undefined : 'differs between responses');
   const [client, isIdentified] = [a.client === b.client ? a.client : 0, a.isIdentified || b.isIdentified];
-  return { ...a, requests: a.requests + b.requests, isIdentified, client, digest, problem };
+  const urlToCheck = b.urlToCheck && a.urlToCheck;
+  return { ...a, requests: a.requests + b.requests, isIdentified, urlToCheck, client, digest, problem };
 }

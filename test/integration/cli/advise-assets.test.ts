@@ -79,7 +79,33 @@ const login = (name: string, target: object) =>
     authentication: { basic: { usersFrom: { name: 'users' } } },
   });
 
+const cachePolicy = (name: string, settings: object) =>
+  k8s.cachePolicy(`shop/${name}`, { kind: 'HTTPRoute', name }, { ...FIRST_POLICY, ...settings });
+const rival = (name: string, host: string, match: object) =>
+  k8s.httpRoute(`shop/${name}`, 'gw', [{ ...k8s.ruleTo('web'), matches: [match] }], { hostnames: [host] });
+const CANARY = { headers: [{ name: 'X-Canary', value: '1' }] };
+
+const BYPASSED = {
+  'login-bypass': [
+    route('login-bypass', {}),
+    login('login-bypass', { kind: 'HTTPRoute' }),
+    cachePolicy('login-bypass', {
+      bypass: { ...FIRST_POLICY.bypass, cookies: ['*'], headers: ['Authorization'] },
+    }),
+  ],
+  'cookie-bypass': [
+    route('cookie-bypass', {}),
+    cachePolicy('cookie-bypass', { bypass: { cookies: ['sid'] } }),
+  ],
+};
 const APPLIED = {
+  override: [route('override', {}), cachePolicy('override', { freshness: { overrideTTL: '24h' } })],
+  status: [route('status', {}), cachePolicy('status', { freshness: { statusTTLs: { 200: '24h' } } })],
+  'any-cookie': [
+    route('any-cookie', {}),
+    cachePolicy('any-cookie', { bypass: { ...FIRST_POLICY.bypass, cookies: ['*'] } }),
+  ],
+  neighbor: [route('neighbor', {}), rival('api', 'neighbor.test', { ...CANARY, path: { value: '/api' } })],
   plain: [route('plain', {})],
   cached: [
     route('cached', {}),
@@ -111,6 +137,12 @@ const APPLIED = {
   'login-ingress': [ingress('login-ingress'), login('login-ingress', { kind: 'Ingress' })],
 };
 const REFUSED = {
+  canary: [/by header/, route('canary', {}), rival('beta', 'canary.test', CANARY)],
+  hosts: [
+    /another route/,
+    k8s.httpRoute('shop/hosts', 'gw', [k8s.ruleTo('web')], { hostnames: ['hosts.test', 'second.test'] }),
+    rival('a-second', 'second.test', { path: { value: '/' } }),
+  ],
   session: [/sessions/, route('session', { sessionPersistence: { type: 'Cookie' } })],
   header: [/by header/, route('header', {}, { matches: [{ headers: [{ name: 'X-Canary', value: '1' }] }] })],
   secret: [/credential/, route('secret', { filters: [setting('X-API-Key')] })],
@@ -157,20 +189,23 @@ describe('the rule for assets that advise prints', function () {
     const objects = [
       k8s.gatewayClass(),
       k8s.ingressClass(),
+      k8s.ingress('shop/fallback', { defaultBackend: { service: { name: 'web', port: { number: 80 } } } }),
       gatewayOf(port),
       k8s.serviceAt('shop/web', backend.port),
       k8s.secret('shop/users', { auth: `alice:${password}\nbob:${password}` }),
       ...Object.values(APPLIED).flat(),
-      ...Object.values(REFUSED).map(([, object]) => object),
+      ...Object.values(REFUSED).flatMap(([, ...some]): object[] => some),
+      ...Object.values(BYPASSED).flat(),
     ];
     const config = ingressConfig({ defaults: { addressing: 'shared' }, engine: { workers: 2 } });
     gateway = await startGateway({ objects, config });
     const observation = await fetch(`${gateway.mgmt}/trickster/advise?for=1h`);
     await Promise.all(
-      [...Object.keys(APPLIED), ...Object.keys(REFUSED)].map(async (site) => {
+      Object.keys({ ...APPLIED, ...REFUSED, ...BYPASSED }).map(async (site) => {
         for (let round = 0; round < 4; round++) withoutRule.set(site, await visit(site));
       }),
     );
+    for (const path of ['/deep/er/app.js?v=1', '/static/app.js']) await get('cached', path);
     await observation.body?.cancel();
     const state = async () => (await (await fetch(`${gateway.mgmt}/trickster/advice`)).json()) as AdviceState;
     await until(async () => (await state()).advice !== undefined, 50, 60_000);
@@ -193,7 +228,7 @@ describe('the rule for assets that advise prints', function () {
       const { prefixes, whyNot } = advice.get(site)!;
       expect(whyNot).to.equal(undefined);
       expect(prefixes.map(({ prefix }) => prefix)).to.have.members(PREFIXES);
-      expect(prefixes[0]).to.deep.include({ prefix: '/static', savedRequests: 14 });
+      expect(prefixes[0]).to.deep.include({ prefix: '/static', savedRequests: site === 'cached' ? 15 : 14 });
       expect(prefixes[0]?.files).to.have.members(ASSETS.slice(0, 2));
       expect(await visit(site)).to.equal(withoutRule.get(site));
       const before = fetches;
@@ -201,6 +236,34 @@ describe('the rule for assets that advise prints', function () {
       expect(fetches - before).to.equal(0);
       for (const path of ASSETS)
         expect((await get(site, path)).status).to.equal(site.startsWith('login') ? 401 : 200);
+    });
+
+  it('gives a command for each prefix with a file that was never requested without cookies', () => {
+    const checks = advice.get('cached')!.confirm.filter((line) => line.includes('without cookies'));
+    expect(checks.map((line) => line.replace(/ .*: /, ' '))).to.have.members([
+      "/static curl -gI 'http://cached.test/static/img/logo.png'",
+      "/generated/vendor curl -gI 'http://cached.test/generated/vendor/lib.js'",
+    ]);
+  });
+
+  for (const site of ['override', 'status'])
+    it(`limits an inherited lifetime to five minutes: ${site}`, async () => {
+      await get(site, '/static/app.js');
+      const report = await cacheCommand(`http://${site}.test/static/app.js`, {
+        mgmt: gateway.mgmt,
+        most: '50',
+      });
+      expect(report).to.match(/fresh for [1-5]m/);
+      expect(advice.get(site)?.manifests).to.contain('maxTTL: 5m');
+      expect(advice.get('cached')?.manifests).to.not.contain('maxTTL');
+    });
+
+  for (const [site, header] of Object.entries({ 'login-bypass': 'authorization', 'cookie-bypass': 'cookie' }))
+    it(`promises no saving for requests that bypass the cache: ${site}`, () => {
+      expect(advice.get(site)?.prefixes).to.deep.equal([]);
+      expect(advice.get(site)?.withheld.join('\n')).to.contain(
+        `/static: the request header ${header} prevents storing: the policy's bypass lists it`,
+      );
     });
 
   it('says why a directory is withheld', () => {

@@ -4,7 +4,9 @@ import { mergeSamples, type PathSample } from '../../../shared/ir/asset-recipe.j
 import { constantHeadersOf } from '../../../shared/ir/http-filter.js';
 import { hashText } from '../../../shared/util/hash.js';
 import type { Writable } from '../../../shared/util/writable.js';
+import { hasOrHad } from '../../cache/keys/hidden-fields.js';
 import { cacheControlOf } from '../../cache/semantics/cache-control.js';
+import { Bypass } from '../../cache/semantics/request-rules.js';
 import { RequesterRules } from '../../cache/sharing/requester-rules.js';
 import { Requester } from '../../cache/sharing/requester.js';
 import { isIdentified } from '../../pipeline/exchange/exchange-record.js';
@@ -49,14 +51,16 @@ export function samplePath(exchange: Exchange, seed: number, samples: () => Samp
 }
 
 function requestSampleOf(exchange: Exchange, seed: number): Writable<PathSample> {
-  const { originalAuthority, originalPath, originalMethod, route } = exchange;
+  const { originalAuthority, originalPath, originalMethod, route, request } = exchange;
   const path = originalPath.slice(0, MAX_PATH_LENGTH).replace(/\?.*/s, '');
   const kind = kindOf(originalMethod, path);
   const header = kind === 'other' ? undefined : personalHeaderOf(exchange)?.slice(0, MAX_PATH_LENGTH);
-  const host = URL.parse(`http://${originalAuthority}`)?.hostname ?? '';
+  const { hostname: host = '', origin = '' } =
+    URL.parse(`${exchange.client.scheme}://${originalAuthority}`) ?? {};
+  const urlToCheck = request.fields.has('cookie') ? origin + path : undefined;
   const target = { route: route?.rule.route ?? '', matchedPrefix: route?.matchedPrefix, host, path, kind };
   const client = clientOf(exchange, header, seed);
-  return { ...target, requests: 0, header, isIdentified: isIdentified(exchange), client };
+  return { ...target, requests: 0, header, isIdentified: isIdentified(exchange), urlToCheck, client };
 }
 
 function clientOf({ caller, request }: Exchange, header: string | undefined, seed: number): number {
@@ -71,9 +75,12 @@ function kindOf(method: string, path: string): PathSample['kind'] {
   return CODE_FILE.test(path) ? 'code' : IMAGE_FILE.test(path) ? 'image' : 'other';
 }
 
-/** The request header that would prevent storing under the recipe, which removes all cookies. */
+/** The request header that would prevent storing under the recipe, which removes all cookies and inherits `bypass`. */
 function personalHeaderOf(exchange: Exchange): string | undefined {
   const { policy, constantHeaders } = exchange.backend ?? {};
+  const { fields } = exchange.request;
+  if (policy && Bypass.of({ ...policy, stripCookies: ['*'] })?.concerns(fields))
+    return policy.bypassHeaders?.find((name) => hasOrHad(fields, name)) ?? 'cookie';
   const constants = constantHeaders ?? constantHeadersOf(exchange.rule?.source?.filters);
   const keyHeaders = [...(policy?.keyHeaders ?? []), 'cookie'];
   const settings = { ...policy, keyHeaders, keyAuthenticated: 'shared', storesOnlyAnonymous: true } as const;
