@@ -17,15 +17,30 @@ const [PHP_FPM] = globSync('/usr/sbin/php-fpm*');
 
 const SCRIPTS = {
   'index.php': '<?php echo "index ", $_SERVER["PATH_INFO"] ?? "";',
+  'admin.php': '<?php echo "private";',
+  'admin/index.php': '<?php echo "private";',
   'charset.php': '<?php header("charset=utf-8"); echo "page";',
+  'staff/index.php': '<?php echo "staff ", $_SERVER["PATH_INFO"] ?? "";',
   'fatal.php': '<?php throw new Error("broken\\n\\e[31m");',
 };
+
+const HOST = 'blog.example.com';
+
+const prefixes = (paths: readonly string[]) =>
+  paths.map((value) => ({ path: { type: 'PathPrefix', value } }));
+
+function protectedRoute(name: string, paths: readonly string[], network: string) {
+  const rule = { matches: prefixes(paths), backendRefs: [{ name: 'php', port: 9000 }] };
+  return [
+    k8s.httpRoute(`shop/${name}`, 'shop', [rule], { hostnames: [HOST] }),
+    k8s.trafficPolicy(`shop/${name}`, name, { ipACL: { allow: [network] } }),
+  ];
+}
 
 describeNeeding('php-fpm', () => PHP_FPM !== undefined)('the FastCGI recipe with PHP-FPM [extended]', () => {
   let gateway: TestGateway;
   let php: ChildProcess;
-  const get = (path: string, host = 'blog.example.com') =>
-    sendRequest(gateway.ports, { path, headers: { host } });
+  const get = (path: string, host = HOST) => sendRequest(gateway.ports, { path, headers: { host } });
 
   before(async () => {
     gateway = new TestGateway();
@@ -58,6 +73,10 @@ describeNeeding('php-fpm', () => PHP_FPM !== undefined)('the FastCGI recipe with
           hostnames: ['all.test'],
         }),
         ...recipe,
+        ...protectedRoute('denied', ['/admin', '/admin.php'], '192.0.2.0/24'),
+        ...protectedRoute('allowed', ['/staff'], '127.0.0.0/8'),
+        k8s.httpRoute('shop/api', 'shop', [{ matches: prefixes(['/api']) }], { hostnames: [HOST] }),
+        k8s.trafficPolicy('shop/api', 'api', { answer: { body: 'api' } }),
       ],
       child: {},
     });
@@ -78,6 +97,21 @@ describeNeeding('php-fpm', () => PHP_FPM !== undefined)('the FastCGI recipe with
       expect((await get(path)).body, path).to.equal(body);
   });
 
+  it('keeps the access control of a protected prefix', async () => {
+    const paths = `/admin /admin/ /admin/index.php /admin/index.php/x /admin.php /admin.php/x //admin.php /%61dmin/
+      /admin%2ephp /index.php/../admin.php /index.php/%2e%2e/admin/`;
+    for (const path of paths.split(/\s+/)) {
+      expect((await get(path)).status, path).to.equal(403);
+      if (path !== '/admin') expect((await get(path, 'all.test')).body, path).to.equal('private');
+    }
+    expect(await get('/staff/index.php/a')).to.include({ status: 200, body: 'staff /a' });
+  });
+
+  it('leaves the prefix of another route to that route', async () => {
+    for (const path of ['/api/users/', '/api/users.php'])
+      expect((await get(path)).body, path).to.equal('api');
+  });
+
   it('logs a fatal error once, as escaped text', async () => {
     for (let count = 0; count < 3; count++) expect((await get('/fatal.php')).status).to.equal(500);
     const lines = (): string[] =>
@@ -89,8 +123,9 @@ describeNeeding('php-fpm', () => PHP_FPM !== undefined)('the FastCGI recipe with
       .that.includes(String.raw`Error: broken\x0a\x1b[31m`);
   });
 
-  it('does not serve the status page, which a route for all paths does', async () => {
+  it('does not serve the status page, which a route without the status rule does', async () => {
     expect((await get('/status?full', 'all.test')).body).to.include('process manager');
+    expect((await get('/status?full')).status).to.equal(404);
     const paths = String.raw`/status /status/ //status /%73tatus /status/. /status/x/.. /status/x/../ /status// /status;.php
       /status%00.php /status%3f.php /status%23.php /status#.php /status/.php /status/index.php /index.php/status /x.php/../status
       /x.php/%2e%2e/status /x.php/.%2E/status /x.php%2f..%2fstatus /x.php/..%2fstatus /x.php//../status /x.php/..;/status
