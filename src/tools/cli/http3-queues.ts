@@ -22,7 +22,7 @@ export function http3QueueWarnings(
     for (const { upstream = '' } of rules.flatMap(({ backends }) => backends)) {
       const backend = backendNameOf(upstream);
       if (!tracked || !limited.has(upstream) || warnings.has(backend)) continue;
-      const message = `serves HTTP/3 in front of the concurrency limit of ${backend}, where large uploads can stall until queueTimeout. If clients upload several large files at once, turn HTTP/3 off for the Gateway`;
+      const message = `serves HTTP/3 in front of the concurrency limit of ${backend}, where queued uploads delay other requests on their connection, even GETs to other backends, and large uploads can stall until queueTimeout. If clients upload several files at once, turn HTTP/3 off for the Gateway`;
       warnings.set(backend, { severity: 'warning', ...locate(tracked, 'spec'), message });
     }
   }

@@ -38,6 +38,10 @@ describe('validate, about HTTP/3 in front of a concurrency limit', () => {
     expect(warningsOf({})[0]).to.match(/warning: HTTPRoute shop\/a: .*limit of Service\/shop\/web\/80,/);
   });
 
+  it('names both delayed GETs and stalled uploads', () => {
+    expect(warningsOf({})[0]).to.include('even GETs to other backends').and.include('uploads can stall');
+  });
+
   it('is silent if no HTTP/3 client reaches the limit', () => {
     for (const change of [{ http3: 'false' }, { sectionName: 'http' }, { limited: 'other' }])
       expect(warningsOf(change)).to.deep.equal([]);
