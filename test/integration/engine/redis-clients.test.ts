@@ -1,4 +1,5 @@
 import { appendFileSync, readFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { createServer } from 'node:tls';
 
 import { expect } from 'chai';
@@ -219,6 +220,21 @@ describeWithRedis('replicas share a cache by Redis', () => {
       node.close();
     }
   });
+
+  for (const client of ['standard', 'cluster'] as const)
+    it(`unless a ${client} server has a certificate of another CA, which is reported`, async () => {
+      const options = await startTlsCluster('--cluster-announce-ip', '127.0.0.1');
+      folder.write('cluster-ca.pem', new TestAuthority().certificate);
+      const tier = tierOf({ ...options, client });
+      try {
+        await until(() => tier.problem !== undefined);
+        expect(tier.problem).to.match(/certificate.*; check tls.server_name and tls.ca_file/);
+        // Mocha fails the test if one of the next attempts throws an uncaught error.
+        await sleep(1_000);
+      } finally {
+        await tier.close();
+      }
+    });
 
   async function startCluster(): Promise<RedisServer> {
     const bus = String(await freePort());

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { isIP } from 'node:net';
+import { isIP, type Socket } from 'node:net';
 import { checkServerIdentity, type ConnectionOptions } from 'node:tls';
-import { Cluster, Redis, type RedisOptions as ClientOptions } from 'ioredis';
+import { AbstractConnector, Cluster, Redis, type RedisOptions as ClientOptions } from 'ioredis';
 
 import { doubledMs } from '../../../../shared/util/async/backoff.js';
 import type { RedisOptions, RedisPassword, RedisTls } from '../tier-options.js';
@@ -35,6 +35,8 @@ interface Address {
 
 /** The minimum time between two reconnections caused by READONLY, in ms. The address may permanently name a replica. */
 const READONLY_PAUSE_MS = 2_000;
+
+ignoreErrorsAfterDisconnect();
 
 /**
  * Commands fail at once while there is no connection, because the backend is faster than a reconnection. Throws if a file that the
@@ -106,6 +108,7 @@ function createCluster(options: RedisOptions): Cluster {
   // The client copies its settings once, and then those of a node for each connection to it.
   cluster.on('+node', (node: Redis) => {
     requireDatabase(node);
+    keepDiscoveryErrors(node);
     let text = node.options.password;
     Object.defineProperty(node.options, 'password', {
       enumerable: true,
@@ -121,6 +124,32 @@ function requireDatabase(redis: Redis): void {
   redis.on('error', (error: Error & { readonly command?: { readonly name: string } }) => {
     if (error.command?.name === 'select') dropConnection(redis);
   });
+}
+
+/**
+ * A TLS socket that is closed during a failing handshake emits two errors, and the client listens for only one. The prototype is
+ * changed because no option reaches the connector of a cluster's subscriber.
+ */
+function ignoreErrorsAfterDisconnect(): void {
+  const connector = AbstractConnector.prototype as unknown as {
+    disconnect: (this: { readonly stream?: Socket }) => void;
+  };
+  const { disconnect } = connector;
+  connector.disconnect = function () {
+    if (this.stream?.writableEnded === false) this.stream.on('error', () => undefined);
+    disconnect.call(this);
+  };
+}
+
+/** The client asks for the slots on a duplicate connection, and would replace that connection's error with "Connection is closed". */
+function keepDiscoveryErrors(node: Redis): void {
+  const duplicate = node.duplicate.bind(node);
+  node.duplicate = (...options: Parameters<typeof duplicate>) => {
+    const connection = duplicate(...options);
+    return connection.on('error', (error) => {
+      (connection as unknown as { flushQueue(error: Error): void }).flushQueue(error);
+    });
+  };
 }
 
 /** If an endpoint responds but the nodes that it announces fail, the client starts over without an error event. */
