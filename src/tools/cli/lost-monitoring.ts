@@ -26,6 +26,8 @@ export const EXPOSED_METRICS =
   ssl_expire_time_seconds success config_hash config_last_reload_successful config_last_reload_successful_timestamp_seconds
   nginx_process_connections nginx_process_requests_total nginx_process_cpu_seconds_total
   nginx_process_resident_memory_bytes`.split(/\s+/);
+const UNLESS_LABELS_MATCH =
+  "unless its labels match the gateway's scrape. Check job, namespace and state; Flagger needs honorLabels";
 const METRIC = new RegExp(`(?<![\\w:])${PREFIX}(\\w*)`, 'g');
 
 const recordOf = (value: unknown): Json => (isRecord(value) ? value : {});
@@ -54,7 +56,8 @@ export function describeLostMonitoring(
     );
     if (absent.length > 0)
       return `${label}: uses ${PREFIX}${absent.join(`, ${PREFIX}`)}, which the gateway does not have.`;
-    return used.length > 0 && !ingress.nginxMetrics ? `${label}: loses its data without nginx_metrics.` : [];
+    const condition = ingress.nginxMetrics ? UNLESS_LABELS_MATCH : 'without nginx_metrics';
+    return used.length > 0 ? `${label}: loses its data ${condition}.` : [];
   });
   return [
     ...(ingress.nginxMetrics

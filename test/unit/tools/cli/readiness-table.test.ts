@@ -132,9 +132,17 @@ describe('the verdict of migrate --report', function () {
       'Access log',
     ]);
     expect(await subjectsWith({ nginx_metrics: true })).to.deep.equal([
+      'Canary shop/built-in',
+      'Canary shop/templated',
+      'MetricTemplate shop/size',
+      'PrometheusRule ops/errors',
       'PrometheusRule ops/orphans',
+      'ScaledObject shop/web',
       'Access log',
     ]);
+    expect(await reportOn(objects, {}, { nginx_metrics: true })).to.match(
+      /shop\/web: .* unless its labels .* job, .*honorLabels/,
+    );
   });
 
   it('is the same for an ingress-nginx with another controller name', async () => {
