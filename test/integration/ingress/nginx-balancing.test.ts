@@ -20,6 +20,7 @@ describe('load balancing annotations of ingress-nginx', function () {
   const byAddress = hashed('by-address', '$binary_remote_addr');
   const byRoom = hashed('by-room', '$http_x_tenant$arg_room');
   const byEither = hashed('by-either', '$uri$cookie_id$arg_id$msec');
+  const byUrl = hashed('by-url', '$scheme$host$request_uri');
   const byNothing = hashed('by-nothing', '$msec');
   const ewma = fixture.ingress('ewma', 'load-balance: ewma', {
     service: fixture.service(
@@ -67,6 +68,12 @@ describe('load balancing annotations of ingress-nginx', function () {
         : byEither.sendRequest('/', { headers: { cookie: 'id=7' } });
     expect(await responsesOf(withId)).to.equal(1);
     expect(byEither.problems()).to.match(/"\$msec" is not one of/);
+  });
+
+  it('hash on a whole URL without a report about $scheme', async () => {
+    expect(await responsesOf(() => byUrl.sendRequest('/one'))).to.equal(1);
+    expect(await responsesOf((index) => byUrl.sendRequest(`/${index}`))).to.equal(3);
+    expect(byUrl.problems()).to.deep.equal([]);
   });
 
   it('report an unsupported variable in upstream-hash-by', async () => {

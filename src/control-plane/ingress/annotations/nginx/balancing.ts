@@ -94,7 +94,10 @@ function readHash(annotations: AnnotationReader, isConverting: boolean): Balanci
   if (text === undefined) return undefined;
   const variables = variablesIn(text.replace(ROUTE_VARIABLE, ''));
   const keys = variables.flatMap((variable) => hashKeyOf(variable, variables.length) ?? []);
-  const ignored = variables.filter((variable) => hashKeyOf(variable, 1) === undefined);
+  // Without `$scheme`, requests that agree on the whole key still share a pod, and keys spread as widely.
+  const ignored = variables.filter(
+    (variable) => variable !== 'scheme' && hashKeyOf(variable, 1) === undefined,
+  );
   if (keys.length === 0 || ignored.length > 0)
     annotations.unsupported(
       'upstream-hash-by',
