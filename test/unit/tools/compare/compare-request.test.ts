@@ -116,6 +116,12 @@ describe('the rule of compare', () => {
       json((time) => ({ time, app: { SECRET: 'b' } })),
       'DIFFERS body',
     ],
+    [
+      "the proxy's address in JSON, which looks like another backend",
+      json((time) => ({ time, peer: '192.0.2.1' })),
+      json((time) => ({ time, peer: '192.0.2.2' })),
+      'DIFFERS body',
+    ],
     ['two server errors', { status: 502 }, { status: 503 }],
     ['a failure', {}, { status: 503 }, 'FAILS 200 -> 5xx'],
     ['a failure of every second request', {}, every(2, { status: 500 }), 'FAILS 200 -> sometimes 5xx'],
