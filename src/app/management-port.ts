@@ -1,6 +1,7 @@
 import type { Container } from 'inversify';
 
 import type { PassOutcome } from '../control-plane/aggregation/control-pass.js';
+import { preferredCodings } from '../engine/pipeline/exchange/message/content-codings.js';
 import { BackendFailures } from '../operations/diagnostics/backend-failures.js';
 import { cacheReport } from '../operations/diagnostics/cache-report.js';
 import { Diagnostics } from '../operations/diagnostics/diagnostics.js';
@@ -16,7 +17,7 @@ import { cacheHandler } from '../operations/management/cache-handler.js';
 import { dashboardFiles } from '../operations/management/dashboard-files.js';
 import { dashboardHandlers } from '../operations/management/dashboard-handlers.js';
 import { managementHandlers, type ManagementView } from '../operations/management/management-handlers.js';
-import { ManagementServer } from '../operations/management/management-server.js';
+import { type Handler, ManagementServer } from '../operations/management/management-server.js';
 import { purgeAction } from '../operations/management/purge-action.js';
 import { tailHandler } from '../operations/management/tail-handler.js';
 import type { ManagementOptions } from '../options/sections/management.js';
@@ -120,13 +121,24 @@ export function openMetricsPort(
 ): Promise<ManagementServer> {
   const metrics = container.get(TOKENS.Metrics);
   const { contentType } = metrics.registry;
-  const rest = nginx && { stream: nginx.writeTo.bind(nginx) };
+  const scrape: Handler = async (_url, { acceptEncoding = '' }) => {
+    const reply = { status: 200, contentType, body: await metrics.text() };
+    if (!nginx) return reply;
+    const isCompressed = preferredCodings(acceptEncoding, ['gzip']).length > 0;
+    const headers = isCompressed ? { 'content-encoding': 'gzip' } : {};
+    return {
+      ...reply,
+      headers,
+      body: '',
+      stream: nginx.writeTo.bind(nginx, reply.body, isCompressed),
+    };
+  };
   return ManagementServer.listen({
     address,
     port,
     fallsBackIfInUse,
     advice: portAdvice('metrics'),
-    handlers: { '/metrics': async () => ({ status: 200, contentType, body: await metrics.text(), ...rest }) },
+    handlers: { '/metrics': scrape },
   });
 }
 

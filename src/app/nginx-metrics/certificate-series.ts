@@ -3,7 +3,7 @@ import { X509Certificate } from 'node:crypto';
 import { parseObjectKey } from '../../shared/formats/object-keys.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import type { Certificate } from '../../shared/ir/tls.js';
-import { isFallbackCertificate } from '../../control-plane/secrets/fallback-certificate.js';
+import { GATEWAY_NAMESPACE } from '../../control-plane/apis/ingress/implied-names.js';
 import { perObject } from '../../shared/util/lazy.js';
 import { headerOf, labelsOf, lineOf } from './exposition.js';
 
@@ -16,7 +16,10 @@ const factsOf = perObject(({ key, chain }: Certificate) => {
   const ofIssuer = /^serialNumber=(.*)$/m.exec(issuer)?.[1] ?? '';
   return {
     identifier: `${ofIssuer}-${serialNumber.replace(/\w+/, (digits) => String(BigInt(`0x${digits}`)))}`,
-    secret: kind === 'Secret' ? { namespace, secret_name: name } : { namespace: '', secret_name: '' },
+    secret:
+      kind === 'Secret' && namespace !== GATEWAY_NAMESPACE
+        ? { namespace, secret_name: name }
+        : { namespace: '', secret_name: '' },
     seconds: validToDate.getTime() / 1000,
   };
 });
@@ -32,7 +35,7 @@ export function certificateText(
   for (const { hostname, tls, ingress, application } of listeners.flatMap(({ servers }) => servers)) {
     const certificate = byKey.get(tls?.certificates[0] ?? '');
     if (!certificate || application.type !== 'http') continue;
-    const hosts = ingress && !isFallbackCertificate(certificate.chain) ? application.virtualHosts : [];
+    const hosts = ingress ? application.virtualHosts : [];
     const names = hosts.map((key) => hostnames.get(key) ?? '').filter((name) => name !== '');
     for (const host of hostname === '' ? ['_', ...names] : names) {
       const { identifier, secret, seconds } = factsOf(certificate);

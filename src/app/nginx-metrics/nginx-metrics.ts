@@ -1,5 +1,6 @@
-import { pipeline, type Writable } from 'node:stream';
+import { PassThrough, pipeline, type Writable } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
+import { createGzip } from 'node:zlib';
 
 import { NGINX_CONTROLLER } from '../../control-plane/ingress/settings.js';
 import { TAKE_NGINX_BATCH } from '../../engine/observability/nginx/nginx-recorder.js';
@@ -18,7 +19,7 @@ import { RequestSeries } from './request-series.js';
 
 /** How often the workers hand over their counts, and how long a scrape waits for them. */
 const COLLECT_MS = 1_000;
-const CHUNK_LENGTH = 64 * 1024;
+const CHUNK_LENGTH = 256 * 1024;
 /** ingress-nginx does not reload for a change of endpoints or certificates, so those do not count here either. */
 const RELOADED = ['virtualHosts', 'routes', 'policies', 'accessControls'] as const;
 
@@ -54,15 +55,16 @@ export class NginxMetrics {
     clearInterval(this.#timer);
   }
 
-  /** A scraper that disconnects ends only its own scrape. */
-  writeTo(output: Writable): void {
-    pipeline(this.#chunks(), output, () => undefined);
+  /** A scraper that disconnects ends only its own scrape. zlib compresses in the thread pool. */
+  writeTo(start: string, isCompressed: boolean, output: Writable): void {
+    const encoder = isCompressed ? createGzip({ level: 1 }) : new PassThrough();
+    pipeline(this.#chunks(start), encoder, output, () => undefined);
   }
 
   /** The control plane runs between the chunks. */
-  async *#chunks(): AsyncGenerator<string> {
+  async *#chunks(start: string): AsyncGenerator<string> {
     await waitAtMost(this.#collect(), COLLECT_MS);
-    let chunk = (await this.#processText()) + certificateText(this.#configuration, this.#class);
+    let chunk = start + (await this.#processText()) + certificateText(this.#configuration, this.#class);
     for (const text of this.#series.text()) {
       chunk += text;
       if (chunk.length < CHUNK_LENGTH) continue;

@@ -1,15 +1,18 @@
 import type { Histogram, LabelSet, NginxBatch } from '../../engine/observability/nginx/nginx-recorder.js';
 import { HISTOGRAMS, MAX_LABEL_SETS, ROW_LENGTH } from '../../engine/observability/nginx/nginx-recorder.js';
 import type { HttpRoute, IngressLocation } from '../../shared/ir/http.js';
+import { OTHERS } from '../../shared/telemetry/row-table.js';
 import { addCount } from '../../shared/util/collections/collections.js';
 import { headerOf, labelsOf, lineOf } from './exposition.js';
 
 /**
- * Once this many label sets exist, only an Ingress with fewer than its share gets another. The clients of one Ingress
- * therefore cannot use up the limit.
+ * The histograms make a scrape large, so only this many label sets and a share of each Ingress have them. A later
+ * label set has only `requests`, and omits the method, which is the client's choice.
  */
-const SHARED_LABEL_SETS = 15_000;
-const SHARE_OF_INGRESS = 10;
+const COMPLETE_LABEL_SETS = 10_000;
+const SHARE_OF_INGRESS = 2;
+/** The cells of the first histogram are enough to count requests. */
+const SHORT_ROW_LENGTH = HISTOGRAMS.response_duration_seconds.offset;
 
 const ingressKeyOf = ({ namespace, ingress }: IngressLocation): string => `${namespace}/${ingress}`;
 const pathKeyOf = (location: IngressLocation): string =>
@@ -42,7 +45,7 @@ export class RequestSeries {
     }
   }
 
-  /** Returns the number of requests that exceeded the limit. */
+  /** Returns the number of requests that a limit has left out of the histograms, or of all series. */
   add({ labelSets, rows, dropped }: NginxBatch): number {
     let exceeding = dropped;
     for (const [index, labelSet] of labelSets.entries()) {
@@ -51,9 +54,9 @@ export class RequestSeries {
       if (!this.#rules.has(path)) continue;
       const counted = rows.subarray(index * ROW_LENGTH, (index + 1) * ROW_LENGTH);
       const total = this.#rowOf(path, labelSet);
-      if (!total) exceeding += countOf(counted, HISTOGRAMS.request_duration_seconds);
-      else
-        for (let cell = 0; cell < ROW_LENGTH; cell++) total[cell] = (total[cell] ?? 0) + (counted[cell] ?? 0);
+      if (total?.length !== ROW_LENGTH) exceeding += countOf(counted, HISTOGRAMS.request_duration_seconds);
+      for (let cell = 0; total && cell < total.length; cell++)
+        total[cell] = (total[cell] ?? 0) + (counted[cell] ?? 0);
     }
     return exceeding;
   }
@@ -65,18 +68,27 @@ export class RequestSeries {
       yield lineOf('requests', labels, countOf(row, HISTOGRAMS.request_duration_seconds));
     for (const [name, histogram] of Object.entries(HISTOGRAMS)) {
       yield headerOf(name, 'histogram', histogram.help);
-      for (const [labels, row] of series) yield histogramText(name, labels, row, histogram);
+      for (const [labels, row] of series)
+        if (row.length === ROW_LENGTH) yield histogramText(name, labels, row, histogram);
     }
   }
 
   #rowOf(key: string, { location, method, status, canary }: LabelSet): Float64Array | undefined {
     const { host, ingress, namespace, path, service } = location;
-    const ofRequest = labelsOf({ host, ingress, method, namespace, path, service, status });
-    const labels = [labelsOf({ canary }), this.#controller, ofRequest].join();
+    const labelsWith = (name: string): string =>
+      `${labelsOf({ canary })},${this.#controller},${labelsOf({ host, ingress, method: name, namespace, path, service, status })}`;
     const rows = this.#rows.get(key) ?? new Map<string, Float64Array>();
-    const hasShare = (this.#ofIngress.get(ingressKeyOf(location)) ?? 0) >= SHARE_OF_INGRESS;
-    if (!rows.has(labels) && this.#size < (hasShare ? SHARED_LABEL_SETS : MAX_LABEL_SETS)) {
-      this.#rows.set(key, rows.set(labels, new Float64Array(ROW_LENGTH)));
+    const isComplete =
+      this.#size < COMPLETE_LABEL_SETS ||
+      (this.#ofIngress.get(ingressKeyOf(location)) ?? 0) < SHARE_OF_INGRESS;
+    const exact = labelsWith(method);
+    const labels = isComplete || rows.has(exact) ? exact : labelsWith(OTHERS);
+    // The usual server errors always have room, so that no client can hide them.
+    if (
+      !rows.has(labels) &&
+      (isComplete || this.#size < MAX_LABEL_SETS || (status >= 500 && status <= 504))
+    ) {
+      this.#rows.set(key, rows.set(labels, new Float64Array(isComplete ? ROW_LENGTH : SHORT_ROW_LENGTH)));
       this.#count(location, 1);
     }
     return rows.get(labels);

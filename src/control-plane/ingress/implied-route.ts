@@ -180,12 +180,20 @@ function rulesOf(parts: RouteParts): readonly HttpRouteRule[] {
   const root = locationOf({ path: '/', backend: {} }, parts);
   if (parts.unmatchedBackends) rules.push({ ...toUnmatchedRule(parts.unmatchedBackends, parts), ...root });
   else if (host.hasSnippetRoot === true) rules.push({ matches: EVERY_PATH, ...root });
-  if (features.appRoot !== undefined) rules.push(toPathRedirect('/', withoutQuery(features.appRoot), 302));
-  const bare = new Set(
-    host.paths.flatMap((path) => redirectedPathOf(path, features, parts.contextOf(path.path)) ?? []),
-  );
+  const top = host.paths.find(({ path }) => path === '/');
+  if (features.appRoot !== undefined)
+    rules.push({
+      ...toPathRedirect('/', withoutQuery(features.appRoot), 302),
+      ...(top ? locationOf(top, parts) : root),
+    });
+  const bare = new Map<string, HttpRouteRule>();
+  for (const path of host.paths) {
+    const from = redirectedPathOf(path, features, parts.contextOf(path.path));
+    if (from !== undefined)
+      bare.set(from, { ...toPathRedirect(from, `${from}/`, 301), ...locationOf(path, parts) });
+  }
   // Header matches give the canary rules precedence. Appending them keeps the indexes of the other rules.
-  return [...rules, ...chosen, ...[...bare].map((path) => toPathRedirect(path, `${path}/`, 301))];
+  return [...rules, ...chosen, ...bare.values()];
 }
 
 function toRoute(

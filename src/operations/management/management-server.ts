@@ -66,6 +66,7 @@ function isLocal({ remoteAddress = '', localAddress = '', headers }: Caller): bo
 export type Handler = (url: URL, caller: HandlerCaller) => Promise<Reply> | Reply;
 
 interface HandlerCaller {
+  readonly acceptEncoding?: string | undefined;
   /** Resolves with undefined if the caller may see what clients have requested. */
   readonly denyRequestData: () => Promise<Denial | undefined>;
 }
@@ -151,7 +152,10 @@ async function replyTo(paths: Paths, request: PortRequest): Promise<Reply> {
   if (!handler) return { status: 404, body: `known paths: ${known.join(' ')}\n` };
   const { remoteAddress, localAddress } = request.socket;
   const caller = { remoteAddress, localAddress, headers: request.headers };
-  return await handler(url, { denyRequestData: () => guardRequestData(caller, paths.gate) });
+  return await handler(url, {
+    acceptEncoding: request.headers['accept-encoding'],
+    denyRequestData: () => guardRequestData(caller, paths.gate),
+  });
 }
 
 function entryAt<T>(table: Readonly<Record<string, T>>, { pathname }: URL): T | undefined {

@@ -32,6 +32,8 @@ describe('the metrics of ingress-nginx', function () {
   add('secure', '', { host: 'a.secure.test', spec: 'tls: [{hosts: ["*.secure.test"], secretName: site}]' });
   const slow = add('slow');
   add('sized');
+  const rooted = add('rooted', 'app-root: /app', { paths: { '/': 'Prefix', '/foo/': 'Prefix' } });
+  add('nocert', '', { spec: 'tls: [{hosts: [nocert.test], secretName: missing}]' });
   const doomed = add('doomed');
   fixture.add(k8s.tlsSecret('shop/site', certificate));
 
@@ -104,6 +106,26 @@ describe('the metrics of ingress-nginx', function () {
     expect(await requestsOf('secure', 'service', 'status')).to.deep.equal(['web 200 1', 'web 308 1']);
   });
 
+  it('count the redirects of app-root and to a trailing slash', async () => {
+    for (const path of ['/', '/foo']) await rooted.sendRequest(path);
+    expect(await requestsOf('rooted', 'path', 'service', 'status')).to.deep.equal([
+      '/ web 302 1',
+      '/foo/ web 301 1',
+    ]);
+  });
+
+  it("are compressed, with the gateway's metrics, for a scraper that accepts gzip", async () => {
+    for (const [accepted, coding] of [
+      ['gzip', 'gzip'],
+      ['gzip;q=0', null],
+    ] as const) {
+      const url = `http://127.0.0.1:${fixture.ports.metrics}/metrics`;
+      const response = await fetch(url, { headers: { 'accept-encoding': accepted } });
+      expect(response.headers.get('content-encoding')).to.equal(coding);
+      expect(await response.text()).to.match(/^trickster_build_info[^]*^nginx_ingress_controller_success/m);
+    }
+  });
+
   it('count the bytes that a client sends and receives', async () => {
     const request = 'POST /404 HTTP/1.0\r\nHost: sized.test\r\nContent-Length: 3\r\n\r\nabc';
     const compressed = 'GET /large HTTP/1.0\r\nHost: sized.test\r\nAccept-Encoding: gzip\r\n\r\n';
@@ -133,7 +155,13 @@ describe('the metrics of ingress-nginx', function () {
       },
       value: validToDate.getTime() / 1000,
     });
-    expect(samples.map(({ labels }) => labels['host'])).to.have.members(['_', 'a.secure.test']);
+    const hosts = samples.map(({ labels }) => labels['host']);
+    expect(hosts).to.deep.equal([...new Set(hosts)]);
+    for (const host of ['_', 'nocert.test', 'api.test'])
+      expect(samples.find(({ labels }) => labels['host'] === host)?.labels, host).to.include({
+        namespace: '',
+        secret_name: '',
+      });
   });
 
   it('lose the series of a deleted Ingress, keep the others, and count no new endpoint as a reload', async () => {

@@ -11,7 +11,7 @@ import {
 } from './nginx-variables.js';
 
 /** The most combinations of labels, in the process and in one batch. */
-export const MAX_LABEL_SETS = 25_000;
+export const MAX_LABEL_SETS = 50_000;
 
 const SECONDS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 const BYTES = [10, 20, 30, 40, 50, 60, 70, 80, 90, 100];
