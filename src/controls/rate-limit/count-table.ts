@@ -160,20 +160,25 @@ export class CountTable {
   }
 
   /**
-   * The clock is read under the lock, so that no thread takes an entry back to an earlier window. If the previous holder
-   * died with the lock, the chains are rebuilt.
+   * Runs `work` under the lock. The chains are rebuilt if it throws, or if the previous holder died with the lock. The
+   * clock is read under the lock, so that no thread takes an entry back to an earlier window.
    */
-  lock(): void {
+  withLock<T>(work: () => T): T {
     if (!this.#lock.acquire()) this.#reindex();
-    this.counter.setTime(this.#now());
-    const lostWorkers = this.#header[LOST_WORKERS] ?? 0;
-    if (lostWorkers === this.epoch) return;
-    for (let index = 0; index < this.size; index++) this.counter.set(this.entry(index), ACTIVE, 0);
-    this.#header[EPOCH] = lostWorkers;
-  }
-
-  unlock(): void {
-    this.#lock.release();
+    try {
+      this.counter.setTime(this.#now());
+      const lostWorkers = this.#header[LOST_WORKERS] ?? 0;
+      if (lostWorkers !== this.epoch) {
+        for (let index = 0; index < this.size; index++) this.counter.set(this.entry(index), ACTIVE, 0);
+        this.#header[EPOCH] = lostWorkers;
+      }
+      return work();
+    } catch (error) {
+      this.#reindex();
+      throw error;
+    } finally {
+      this.#lock.release();
+    }
   }
 
   /** The pool offset of the entry with this index. */
@@ -206,8 +211,7 @@ export class CountTable {
     let expired = 0;
     for (let index = 0; index < this.size; index++) if (counter.weight(this.entry(index)) === 0) expired++;
     if (4 * expired <= this.size) return;
-    this.lock();
-    try {
+    this.withLock(() => {
       let kept = 0;
       for (let index = 0; index < this.size; index++) {
         const at = this.entry(index);
@@ -215,20 +219,15 @@ export class CountTable {
           this.#words.set(this.#words.subarray(at, at + ENTRY_WORDS), this.entry(kept++));
       }
       this.#truncate(kept);
-    } finally {
-      this.unlock();
-    }
+    });
   }
 
   /** Returns all memory to the pool. Requests that still use the limit are no longer counted. */
   close(): void {
-    this.lock();
-    try {
+    this.withLock(() => {
       this.#header[IS_CLOSED] = 1;
       this.#truncate(0);
-    } finally {
-      this.unlock();
-    }
+    });
   }
 
   /** Returns the offset of the `HEAD` or `NEXT` word that points to the entry of a key, or -1. */

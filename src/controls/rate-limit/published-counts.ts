@@ -39,8 +39,7 @@ export class PublishedCounts {
       this.#next = (this.#next + 1) % size;
       const at = table.entry(this.#next);
       if (unpublishedAt(at) <= 0) continue;
-      table.lock();
-      try {
+      table.withLock(() => {
         const requests = unpublishedAt(at);
         if (requests > 0) {
           counter.add(at, PUBLISHED, requests);
@@ -51,9 +50,7 @@ export class PublishedCounts {
             firstMs: counter.firstMsOf(at),
           });
         }
-      } finally {
-        table.unlock();
-      }
+      });
     }
     if (taken.length === most) table.touch();
     return taken;
@@ -63,16 +60,13 @@ export class PublishedCounts {
   restart(window: number, received: readonly UnpublishedCount[]): void {
     const { table } = this;
     const { counter } = table;
-    table.lock();
-    try {
+    table.withLock(() => {
       for (let index = 0; index < table.size; index++) {
         const at = table.entry(index);
         if (counter.windowOf(at) === window) counter.set(at, PUBLISHED, 0);
       }
       table.touch();
-    } finally {
-      table.unlock();
-    }
+    });
     for (const count of received)
       this.#update(count, (at) => {
         counter.set(at, PUBLISHED, count.requests);
@@ -89,12 +83,9 @@ export class PublishedCounts {
   /** The key may have been evicted, or have entered another window. */
   #update({ key, window }: UnpublishedCount, change: (at: number) => void): void {
     const { table } = this;
-    table.lock();
-    try {
+    table.withLock(() => {
       const at = table.find(key);
       if (at >= 0 && table.counter.windowOf(at) === window) change(at);
-    } finally {
-      table.unlock();
-    }
+    });
   }
 }

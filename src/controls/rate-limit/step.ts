@@ -40,13 +40,10 @@ class Charge implements RateCharge {
 
   refund(): void {
     const table = this.#table;
-    table.lock();
-    try {
+    table.withLock(() => {
       const at = table.find(this.#key);
       if (at >= 0) table.counter.refund(at, this.#window);
-    } finally {
-      table.unlock();
-    }
+    });
   }
 }
 
@@ -148,28 +145,21 @@ export class RateGuard implements CompiledControl {
   #peek(key: CountKey): RateRefusal | undefined {
     const table = this.#table;
     const { counter } = table;
-    let waitMs: number;
-    table.lock();
-    try {
+    const waitMs = table.withLock(() => {
       // A request that is not counted must not add a key, which could evict another.
       const at = table.find(key);
       if (at < 0) return undefined;
       counter.advance(at);
-      if (counter.remaining(at) > 0) return undefined;
-      waitMs = counter.waitMs(at);
-    } finally {
-      table.unlock();
-    }
-    return this.#refusal(waitMs);
+      return counter.remaining(at) > 0 ? undefined : counter.waitMs(at);
+    });
+    return waitMs === undefined ? undefined : this.#refusal(waitMs);
   }
 
   #take(exchange: LimitExchange, key: CountKey): RateRefusal | undefined {
     const table = this.#table;
     const { counter } = table;
-    let left: number;
-    let resetMs: number;
-    table.lock();
-    try {
+    let left = 0;
+    const resetMs = table.withLock(() => {
       const at = table.open(key);
       if (at < 0) return undefined;
       left = counter.remaining(at) - 1;
@@ -177,10 +167,9 @@ export class RateGuard implements CompiledControl {
         counter.take(at);
         table.touch();
       }
-      resetMs = left > 0 ? counter.resetMs(at) : counter.waitMs(at);
-    } finally {
-      table.unlock();
-    }
+      return left > 0 ? counter.resetMs(at) : counter.waitMs(at);
+    });
+    if (resetMs === undefined) return undefined;
     if (left < 0) return this.#refusal(resetMs);
     exchange.charges = new Charge(table, key, exchange.charges);
     if (this.#limit.headers) this.#record(exchange, left, secondsOf(resetMs));
@@ -200,27 +189,20 @@ export class RateGuard implements CompiledControl {
   #acquireSlot(exchange: LimitExchange, key: CountKey): RateRefusal | undefined {
     const table = this.#table;
     const { counter } = table;
-    let epoch: number | undefined;
-    table.lock();
-    try {
+    const epoch = table.withLock(() => {
       const at = table.open(key);
-      if (at < 0) return undefined;
-      if (counter.get(at, ACTIVE) < this.#limit.connections) {
-        counter.add(at, ACTIVE, 1);
-        epoch = table.epoch;
-      }
-    } finally {
-      table.unlock();
-    }
-    if (epoch === undefined) return this.#refusal(0);
+      if (at < 0) return 'uncounted';
+      if (counter.get(at, ACTIVE) >= this.#limit.connections) return 'exceeded';
+      counter.add(at, ACTIVE, 1);
+      return table.epoch;
+    });
+    if (epoch === 'uncounted') return undefined;
+    if (epoch === 'exceeded') return this.#refusal(0);
     exchange.atEnd(() => {
-      table.lock();
-      try {
+      table.withLock(() => {
         const entry = epoch === table.epoch ? table.find(key) : -1;
         if (entry >= 0) counter.add(entry, ACTIVE, -1);
-      } finally {
-        table.unlock();
-      }
+      });
     });
     return undefined;
   }

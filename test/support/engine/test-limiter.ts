@@ -54,11 +54,10 @@ export class TestLimiter {
     const { table } = this;
     table.startKey();
     table.addToKey(key);
-    table.lock();
-    const at = requests > 0 ? table.open(table.endKey()) : table.find(table.endKey());
-    for (let left = requests; at >= 0 && left > 0; left--) table.counter.take(at);
-    const total = at < 0 ? 0 : table.counter.total(at);
-    table.unlock();
-    return total;
+    return table.withLock(() => {
+      const at = requests > 0 ? table.open(table.endKey()) : table.find(table.endKey());
+      for (let left = requests; at >= 0 && left > 0; left--) table.counter.take(at);
+      return at < 0 ? 0 : table.counter.total(at);
+    });
   }
 }

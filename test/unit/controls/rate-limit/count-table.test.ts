@@ -101,8 +101,28 @@ describe('the counters of rate limits', function () {
 
   it('survive a thread that was terminated with the lock [extended]', () => {
     const dead = visit(limiterIn('shop'), 100);
-    dead.table.lock();
     const survivor = new TestLimiter(dead.limit, { pool, memory: dead.memory, now: () => now });
-    expect(remembered(survivor, 100)).to.equal(100);
+    // The lock is not released while the survivor waits for it.
+    expect(dead.table.withLock(() => remembered(survivor, 100))).to.equal(100);
+  });
+
+  it('keep every live key when an exception interrupts a sweep', () => {
+    const limiter = limiterIn('shop');
+    for (let key = 0; key < 200; key++) limiter.count(`expired ${key}`, 1);
+    now += 60_000;
+    const { table } = visit(limiter, 200);
+    now += 60_000;
+    for (let visitor = 0; visitor < 200; visitor++) limiter.count(`visitor ${visitor}`, 1);
+    const weight = table.counter.weight.bind(table.counter);
+    // The sweep weighs each entry twice, and moves entries in its second pass.
+    let callsLeft = 2 * table.size - 50;
+    table.counter.weight = (at) => {
+      if (--callsLeft === 0) throw new Error('interrupted');
+      return weight(at);
+    };
+    expect(() => {
+      table.sweep();
+    }).to.throw('interrupted');
+    expect(remembered(limiter, 200)).to.equal(200);
   });
 });
