@@ -19,13 +19,13 @@ const INDIRECT: readonly (readonly [files: RegExp, tests: string])[] = [
   [/\.md$|^test\/(support\/settings|integration\/policy-fields)\//, 'test/unit/docs/*.test.ts'],
 ];
 
-/** The test files among the changed files, the unit tests that import a changed file, and the tests of `INDIRECT`. */
+/** The test files among the changed files, the unit tests that use a changed file, and the tests of `INDIRECT`. */
 export function relatedTests(changed: readonly string[]): readonly string[] {
   const files = new Set(changed);
   return [
     ...new Set([
       ...changed.filter((file) => file.endsWith('.test.ts')),
-      ...globSync('test/unit/**/*.test.ts').filter((test) => importsOf(test).some((file) => files.has(file))),
+      ...globSync('test/unit/**/*.test.ts').filter((test) => inputsOf(test).some((file) => files.has(file))),
       ...INDIRECT.flatMap(([pattern, tests]) =>
         changed.some((file) => pattern.test(file)) ? globSync(tests) : [],
       ),
@@ -33,7 +33,12 @@ export function relatedTests(changed: readonly string[]): readonly string[] {
   ];
 }
 
-function importsOf(file: string): readonly string[] {
-  const imports = readFileSync(file, 'utf8').matchAll(/from '(\.[^']+)\.js'/g);
-  return [...imports].map(([, target = '']) => path.posix.join(path.dirname(file), `${target}.ts`));
+/** Returns the modules that a test imports, and the Markdown pages whose paths it contains. */
+function inputsOf(file: string): readonly string[] {
+  const source = readFileSync(file, 'utf8');
+  const imports = source.matchAll(/from '(\.[^']+)\.js'/g);
+  return [
+    ...[...imports].map(([, target = '']) => path.posix.join(path.dirname(file), `${target}.ts`)),
+    ...(source.match(/\w[\w/-]*\.md\b/g) ?? []),
+  ];
 }

@@ -22,6 +22,14 @@ describe('make check', () => {
       ]);
     });
 
+  for (const [page, test] of [
+    ['ingress-nginx-annotations', 'control-plane/ingress/annotation-defaults'],
+    ['sizing', 'options/memory-estimate'],
+  ])
+    it(`selects the test that reads ${page}.md`, () => {
+      expect(relatedTests([`docs/reference/${page}.md`])).to.include(`test/unit/${test}.test.ts`);
+    });
+
   it('selects no test for a file that none depends on', () => {
     expect(relatedTests(['LICENSE'])).to.deep.equal([]);
   });
