@@ -67,7 +67,7 @@ async function checkSearch(): Promise<void> {
       assert.ok(first.join().includes(`/${wanted}.html`), `it finds ${first.join(', ')}`);
       const notes = links.findIndex((link) => link.includes('upgrade-notes'));
       const lastGuide = links.findLastIndex((link) => /guides\/(?!upgrade-notes)/.test(link));
-      if (notes >= 0 && !query.includes('notes'))
+      if (notes >= 0 && wanted !== 'guides/upgrade-notes')
         assert.ok(notes > lastGuide, 'upgrade notes outrank a guide');
     });
 }

@@ -33,3 +33,9 @@ varnishlog: guides/kubectl-plugin
 502 bad gateway: guides/troubleshooting
 docker compose: getting-started/standalone
 upgrade notes: guides/upgrade-notes
+breaking changes: guides/upgrade-notes
+circuit breaking: guides/concurrency-limit
+worker_processes: configuration
+keepalive_timeout: configuration
+trusted_proxies: configuration
+maxTTL: reference/cache-policy

@@ -43,14 +43,28 @@ function indexedWords(text) {
 }
 
 /**
- * Ranks guides first, and the start of a page before its sections. Notes on releases come last, unless the query asks for
- * them.
+ * Repeats each nested field with a compound name, such as `freshness.maxTTL`, as a section, so that it is a result of its own.
+ * @param {string} html
+ */
+const withFieldSections = (html) =>
+  html +
+  [...html.matchAll(/<tr id="([^"]*\.\w*[a-z][A-Z_]\w*)".*?<code[^>]*>(.*?)<\/code>/gs)]
+    .map(([, id, name]) => `<h2>${name}<a href="#${id}"></a></h2>${name}`)
+    .join('');
+
+/**
+ * Ranks guides first, and the start of a page before its sections. Fields and notes on releases come last, unless the query
+ * asks for them.
  * @param {string} id
  * @param {string} term
  * @param {{ titles: string[] }} section
  */
 const boostDocument = (id, term, { titles }) => {
-  if (/\/(upgrade-notes|CHANGELOG)\./.test(id)) return /^(notes?|changelog)$/.test(term) ? 3 : 1e-6;
+  const field = /#.*\.(\w+)$/.exec(id)?.[1];
+  // The term may be the stem of the field's name, but must be more than its first word.
+  if (field)
+    return field.toLowerCase().startsWith(term) && term.length > field.search(/[A-Z_]/) + 1 ? 3 : 1e-6;
+  if (/\/(upgrade-notes|CHANGELOG)\./.test(id)) return /^(notes?|changelog|break)$/.test(term) ? 3 : 1e-6;
   if (/\/internals\/|\/(ARCHITECTURE|CONTRIBUTING)\./.test(id)) return 0.4;
   return (/\/(guides|getting-started|concepts)\//.test(id) ? 2 : 1) * (titles.length === 0 ? 1.5 : 1);
 };
@@ -58,7 +72,8 @@ const boostDocument = (id, term, { titles }) => {
 export const searchOptions = {
   detailedView: true,
   // The label of a code block would be joined to the block's first word.
-  _render: (source, env, markdown) => markdown.render(source, env).replaceAll(/<span class="lang">\w*/g, ' '),
+  _render: (source, env, markdown) =>
+    withFieldSections(markdown.render(source, env).replaceAll(/<span class="lang">\w*/g, ' ')),
   miniSearch: {
     // The whole word is indexed beside its stem, so that a half-typed word matches too.
     options: {
