@@ -14,7 +14,7 @@ import type { Server } from '../../shared/ir/listener.js';
 import { mergeVirtualHosts, virtualHostKey, type HostRoutes, type ServerDraft } from './http-servers.js';
 import { servedRouteKey } from '../graph/policies/policies.js';
 import type { RoutesByHostname } from './attached-routes.js';
-import { toServerTls } from './tls.js';
+import { toServerTls, withAllRevocations } from './tls.js';
 import { toArray, type List } from '../../shared/util/collections/list.js';
 
 export interface WrittenServer {
@@ -243,13 +243,14 @@ function isSame(a: readonly HostRoutes[], b: readonly HostRoutes[]): boolean {
 }
 
 function writeServer(
-  { hostname, listeners }: ServerDraft,
+  { hostname, listeners, responding }: ServerDraft,
   hosts: readonly WrittenHost[],
   before: WrittenServer | undefined,
 ): WrittenServer {
   const virtualHosts = hosts.map(({ virtualHost }) => virtualHost);
   const ending = terminationOf(listeners);
-  const tls = ending && toServerTls(ending);
+  const tls =
+    ending && toServerTls(withAllRevocations(ending, [...listeners, ...responding.map(listenerOf)]));
   const ingress = tls && ingressHandshakeOf(listeners);
   const server: Server = {
     hostname,

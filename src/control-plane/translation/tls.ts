@@ -1,5 +1,5 @@
 import type { CertificateNode } from '../graph/references/certificate-node.js';
-import type { TerminationSpec } from '../graph/nodes/listener-node.js';
+import type { ListenerNode, TerminationSpec } from '../graph/nodes/listener-node.js';
 import type { Certificate, ServerTls } from '../../shared/ir/tls.js';
 
 /** The TLS termination settings of a listener. Undefined for passthrough. */
@@ -17,6 +17,24 @@ export function toServerTls({
     ...(parameters && { parameters }),
     ...(http3?.status === 'True' && { http3: true }),
   };
+}
+
+/** Listeners that share a handshake and their CAs refuse what any of their CRLs revokes. Only a list that the CA has signed counts. */
+export function withAllRevocations(
+  termination: TerminationSpec,
+  listeners: readonly ListenerNode[],
+): TerminationSpec {
+  const { clientValidation } = termination;
+  if (!clientValidation) return termination;
+  const lists = listeners.flatMap(({ tls }) =>
+    tls?.clientValidation?.caBundle === clientValidation.caBundle
+      ? (tls.clientValidation.revocations ?? [])
+      : [],
+  );
+  const revocations = [...new Map(lists.map((list) => [list.digest, list])).values()];
+  return lists.length === 0
+    ? termination
+    : { ...termination, clientValidation: { ...clientValidation, revocations } };
 }
 
 export function toCertificate({ key, pair }: CertificateNode): Certificate | undefined {

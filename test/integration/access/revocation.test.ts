@@ -26,7 +26,7 @@ for (const transport of ['auto', 'net'])
     const http3 = transport === 'auto' && canServeHttp3();
     let backend: object;
 
-    function site(crl?: string, mode = 'AllowValidOnly'): readonly object[] {
+    function site(crl?: string, mode = 'AllowValidOnly', parent = 'gw'): readonly object[] {
       const validation = { mode, caCertificateRefs: [{ group: '', kind: 'ConfigMap', name: 'ca' }] };
       const tls = { certificateRefs: [{ name: 'front' }] };
       const listener = { name: 'https', port: gateway.ports.https, protocol: 'HTTPS', tls };
@@ -39,15 +39,19 @@ for (const transport of ['auto', 'net'])
         k8s.tlsSecret('shop/front', front),
         k8s.configMap('shop/ca', { 'ca.crt': root.certificate, 'ca.crl': crl }),
         k8s.gateway('shop/gw', [listener], { tls: { frontend: { default: { validation } } } }),
-        k8s.httpRoute('shop/web', 'gw', [k8s.ruleTo('web')]),
+        k8s.httpRoute('shop/web', parent, [k8s.ruleTo('web')]),
         ...(mode === 'AllowValidOnly' ? [] : [policy]),
         backend,
       ];
     }
 
-    async function visit({ certificate: cert, privateKey: key }: IssuedCertificate, agent = new Agent()) {
+    async function visit(
+      { certificate: cert, privateKey: key }: IssuedCertificate,
+      agent = new Agent(),
+      host = 'shop.test',
+    ) {
       try {
-        const request = { host: 'shop.test', isSecure: true, tls: { cert, key }, agent };
+        const request = { host, isSecure: true, tls: { cert, key }, agent };
         const response = await openResponse(gateway.ports, request);
         const isResumed = response.socket instanceof TLSSocket && response.socket.isSessionReused();
         await response.toArray();
@@ -57,7 +61,8 @@ for (const transport of ['auto', 'net'])
       }
     }
 
-    const visitAll = () => Promise.all([ann, bob, cay].map((client) => visit(client)));
+    const visitAll = (host?: string) =>
+      Promise.all([ann, bob, cay].map((client) => visit(client, new Agent(), host)));
     const warning = (): string | undefined =>
       /"IncompleteRevocationCheck".*?"message":"(.*?)"/.exec(
         JSON.stringify([...(gateway.outcome?.statuses ?? [])]),
@@ -67,7 +72,7 @@ for (const transport of ['auto', 'net'])
       backend = await service.start();
       await gateway.start({
         objects: () => site(),
-        config: { engine: { transport }, kubernetes: { defaults: { http3 } } },
+        config: { engine: { transport }, kubernetes: { defaults: { http3, addressing: 'shared' } } },
       });
     });
     after(async () => {
@@ -93,6 +98,28 @@ for (const transport of ['auto', 'net'])
       expect([await visit(cay, agent), await visit(cay, agent)]).to.deep.equal(['200', '200 resumed']);
       await gateway.edit(site(revocationList(root, branch.self)));
       expect([await visit(cay, agent), await visit(cay, agent)]).to.deep.equal(['refused', 'refused']);
+    });
+
+    it('unites the lists of Gateways that share the port', async () => {
+      const validation = { caCertificateRefs: [{ group: '', kind: 'ConfigMap', name: 'copy' }] };
+      const tls = { certificateRefs: [{ name: 'front' }] };
+      const listener = { name: 'https', port: gateway.ports.https, protocol: 'HTTPS', tls };
+      for (const [first, second, expected] of [
+        [undefined, revocationList(root, bob), ['200', 'refused', '200']],
+        [revocationList(root, bob), undefined, ['200', 'refused', '200']],
+        [revocationList(root, branch.self), revocationList(root, bob), ['200', 'refused', 'refused']],
+      ] as const) {
+        await gateway.edit([
+          ...site(first, 'AllowValidOnly', 'gw2'),
+          k8s.configMap('shop/copy', { 'ca.crt': root.certificate, 'ca.crl': second }),
+          k8s.gateway('shop/gw2', [listener], { tls: { frontend: { default: { validation } } } }),
+          // This host gets a server of its own, with the certificate of the second Gateway.
+          k8s.httpRoute('shop/blog', 'gw2', [k8s.ruleTo('web')], { hostnames: ['blog.test'] }),
+        ]);
+        expect(await visitAll()).to.deep.equal(expected);
+        expect(await visitAll('blog.test')).to.deep.equal(expected);
+        expect(JSON.stringify([...(gateway.outcome?.statuses ?? [])])).not.to.include('HostnameConflict');
+      }
     });
 
     if (http3)

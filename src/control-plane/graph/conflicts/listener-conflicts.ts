@@ -1,4 +1,3 @@
-import { isSameTrust } from '../../../shared/ir/tls.js';
 import type { Condition } from '../../apis/meta.js';
 import { withRepeatedKey } from '../../../shared/util/collections/collections.js';
 import { isPodPort } from '../addresses/pod-ports.js';
@@ -238,6 +237,7 @@ function canShare(older: ListenerNode, newer: ListenerNode): boolean {
   return older.tls === undefined || newer.tls === undefined || hasSameTermination(older.tls, newer.tls);
 }
 
+/** CRLs may differ, because the shared server applies those of all its listeners. */
 function hasSameTermination(a: TerminationSpec, b: TerminationSpec): boolean {
   return (
     a.mode === 'terminate' &&
@@ -246,7 +246,7 @@ function hasSameTermination(a: TerminationSpec, b: TerminationSpec): boolean {
     b.carries === 'http' &&
     JSON.stringify(a.parameters) === JSON.stringify(b.parameters) &&
     a.clientValidation?.mode === b.clientValidation?.mode &&
-    isSameTrust(a.clientValidation, b.clientValidation)
+    a.clientValidation?.caBundle === b.clientValidation?.caBundle
   );
 }
 
