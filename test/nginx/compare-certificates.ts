@@ -174,14 +174,6 @@ if (process.env['VERBOSE'] === '1')
 const failures = new Map<string, string[]>();
 let compared = 0;
 
-function rowOf(
-  { differs, differsOverNodeTls }: CertificateCase,
-  verifier: Verifier,
-  over: string,
-): string | undefined {
-  return { ...differs, ...(['handle', 'net'].includes(over) && differsOverNodeTls) }[verifier];
-}
-
 async function compareClients(over: string, connect: typeof connectAs, ingressPort: number): Promise<void> {
   for (const [at, one] of CLIENT_CASES.entries()) {
     compare(one, 'Gateway', over, await connect(one, ownPorts[at] ?? 0, `gateway-c${at}.test`));
@@ -193,7 +185,7 @@ async function compareClients(over: string, connect: typeof connectAs, ingressPo
 function compare(one: CertificateCase, verifier: Verifier, over: string, actual: string): void {
   const title = `${['proxy-ssl', 'BackendTLSPolicy'].includes(verifier) ? 'backend' : 'client'}: ${one.title}`;
   const ofNginx = expected.get(title);
-  const row = rowOf(one, verifier, over);
+  const row = one.differs?.[verifier];
   const isSameVerdict = (actual === REFUSED) === (ofNginx === REFUSED);
   // A Gateway without a policy sends no names.
   const isSame = verifier === 'Gateway' ? isSameVerdict : actual === ofNginx;

@@ -1,4 +1,7 @@
-import { X509Certificate } from 'node:crypto';
+import { sign, X509Certificate } from 'node:crypto';
+
+import { AsnConvert } from '@peculiar/asn1-schema';
+import { AlgorithmIdentifier, Certificate } from '@peculiar/asn1-x509';
 
 import {
   issueCertificate,
@@ -57,6 +60,19 @@ export function forge(issued: IssuedCertificate): IssuedCertificate {
   return {
     ...issued,
     certificate: `-----BEGIN CERTIFICATE-----\n${body}\n-----END CERTIFICATE-----\n`,
+  };
+}
+
+/** The same with the signature algorithm ecdsa-with-SHA1. */
+export function signedWithSha1(issued: IssuedCertificate, issuer: TestAuthority): IssuedCertificate {
+  const parsed = AsnConvert.parse(new X509Certificate(issued.certificate).raw, Certificate);
+  parsed.signatureAlgorithm = new AlgorithmIdentifier({ algorithm: '1.2.840.10045.4.1' });
+  parsed.tbsCertificate.signature = parsed.signatureAlgorithm;
+  const signed = Buffer.from(AsnConvert.serialize(parsed.tbsCertificate));
+  parsed.signatureValue = new Uint8Array(sign('sha1', signed, issuer.self.privateKey)).buffer;
+  return {
+    ...issued,
+    certificate: new X509Certificate(Buffer.from(AsnConvert.serialize(parsed))).toString(),
   };
 }
 

@@ -12,7 +12,12 @@ import { WeakCache } from '../../shared/util/collections/weak-cache.js';
 import { TrustStore } from './openssl/trust-store.js';
 import type { PeerCertificate } from './transport.js';
 
+/** This level refuses RSA keys below 2048 bits and SHA-1 signatures, as nginx does with a current OpenSSL. */
+const SECURITY_LEVEL = 2;
+
 interface VerificationRules {
+  /** The listener's cipher list, whose `@SECLEVEL` can lower the security level. */
+  readonly ciphers?: string | undefined;
   /** The maximum number of intermediate certificates that are not in the CA bundle. */
   readonly intermediates: number;
   /** The issuer of each certificate that is not in the CA bundle must have a current revocation list. */
@@ -45,7 +50,7 @@ export function certificateProblem(
   trust: ClientTrust,
   rules: VerificationRules,
 ): string | undefined {
-  const verified = authoritiesOf(trust).store.verify(peer);
+  const verified = authoritiesOf(trust).store.verify(peer, securityLevelOf(rules));
   if (typeof verified === 'string') return verified;
   const { chain, untrusted } = verified;
   if (untrusted - 1 > rules.intermediates) return 'certificate chain too long';
@@ -53,6 +58,11 @@ export function certificateProblem(
   const single = chain.length === 1 && new X509Certificate(peer.raw);
   if (single && single.issuer !== single.subject) return 'unable to verify the first certificate';
   return revocationProblem(chain, trust, rules.needsCurrentLists ? Math.max(untrusted, 1) : 0);
+}
+
+function securityLevelOf({ ciphers = '' }: VerificationRules): number {
+  const level = [...ciphers.matchAll(/@SECLEVEL=(\d)/g)].at(-1)?.[1];
+  return Math.min(Number(level ?? SECURITY_LEVEL), SECURITY_LEVEL);
 }
 
 /** Returns why the lists of a Gateway refuse a client whose certificate the handshake has verified. */
@@ -63,7 +73,8 @@ export function revocationRefusal(
   const peer = validation?.mode === 'require' && validation.revocations && connection.peerCertificate();
   if (!peer) return undefined;
   // Node does not tell which chain it has verified, and the client could send a second one as a decoy.
-  const verified = authoritiesOf(validation).store.verify(peer);
+  // The handshake has already applied the listener's security level.
+  const verified = authoritiesOf(validation).store.verify(peer, 0);
   return typeof verified === 'string' ? verified : revocationProblem(verified.chain, validation, 0);
 }
 

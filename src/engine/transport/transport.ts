@@ -168,7 +168,7 @@ export interface PeerCertificate {
   readonly subjectAltName: string;
   /** DER. */
   readonly raw: Buffer;
-  /** The chain that a client sent, starting with its own issuer. A resumed session has none. */
+  /** The other certificates that a client sent, in any order. A resumed session has none. */
   readonly issuers?: readonly Buffer[];
 }
 

@@ -3,7 +3,12 @@ import { TLSSocket } from 'node:tls';
 
 import { expect } from 'chai';
 
-import { type IssuedCertificate, selfSigned, TestAuthority } from '../../support/certificates.js';
+import {
+  type IssuedCertificate,
+  selfSigned,
+  signedWithSha1,
+  TestAuthority,
+} from '../../support/certificates.js';
 import { canServeHttp3 } from '../../support/client-protocols.js';
 import { Http3Agent } from '../../support/engine/http3-agent.js';
 import { FixtureService } from '../../support/ingress/fixture-service.js';
@@ -17,18 +22,19 @@ const root = new TestAuthority('root');
 const branch = new TestAuthority('branch', {}, root);
 const [ann, bob, issued] = [root.client('ann'), root.client('bob'), branch.client('cay')];
 const cay = { ...issued, certificate: issued.certificate + branch.certificate };
+const ANY_STRENGTH = 'DEFAULT:@SECLEVEL=0';
 const front = selfSigned(['shop.test']);
 
-for (const transport of ['auto', 'net'])
+for (const transport of ['auto', 'handle', 'net'])
   describe(`ca.crl in the validation of a Gateway, with the transport ${transport}`, () => {
     const service = new FixtureService('web');
     const gateway = new TestGateway();
     const http3 = transport === 'auto' && canServeHttp3();
     let backend: object;
 
-    function site(crl?: string, mode = 'AllowValidOnly', parent = 'gw'): readonly object[] {
+    function site(crl?: string, mode = 'AllowValidOnly', parent = 'gw', options = {}): readonly object[] {
       const validation = { mode, caCertificateRefs: [{ group: '', kind: 'ConfigMap', name: 'ca' }] };
-      const tls = { certificateRefs: [{ name: 'front' }] };
+      const tls = { certificateRefs: [{ name: 'front' }], options };
       const listener = { name: 'https', port: gateway.ports.https, protocol: 'HTTPS', tls };
       const policy = k8s.trafficPolicy('shop/certificates', 'web', {
         authentication: { clientCertificate: {} },
@@ -120,6 +126,28 @@ for (const transport of ['auto', 'net'])
         expect(await visitAll('blog.test')).to.deep.equal(expected);
         expect(JSON.stringify([...(gateway.outcome?.statuses ?? [])])).not.to.include('HostnameConflict');
       }
+    });
+
+    it('admits a client whose intermediates are in the wrong order, unless one is revoked', async () => {
+      const twig = new TestAuthority('twig', {}, branch);
+      const leaf = twig.client('dan');
+      const dan = { ...leaf, certificate: leaf.certificate + branch.certificate + twig.certificate };
+      await gateway.edit(site(revocationList(root, bob)));
+      expect(await visit(dan)).to.equal('200');
+      await gateway.edit(site(revocationList(branch, twig.self)));
+      expect(await visit(dan)).to.equal('refused');
+    });
+
+    it('admits a SHA-1 signature only if the listener lowers the security level', async () => {
+      const weak = signedWithSha1(ann, root);
+      const options = { 'trickstercache.org/ciphers': ANY_STRENGTH };
+      const statuses = [];
+      for (const mode of ['AllowValidOnly', 'AllowInsecureFallback'])
+        for (const tlsOptions of [options, {}]) {
+          await gateway.edit(site(revocationList(root, bob), mode, 'gw', tlsOptions));
+          statuses.push(await visit(weak, new Agent({ ciphers: ANY_STRENGTH })));
+        }
+      expect(statuses).to.deep.equal(['200', 'refused', '200', '403']);
     });
 
     if (http3)

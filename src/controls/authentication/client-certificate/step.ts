@@ -86,11 +86,12 @@ export class ClientCertificateAuthenticator implements Authenticator {
 
   #problemOf(peer: PeerCertificate, { isClientVerified, handshake }: DownstreamContext): string | undefined {
     const { trust, intermediates = 0 } = this.#options;
-    if (trust) return certificateProblem(peer, trust, { intermediates, needsCurrentLists: true });
+    const rules = { intermediates, ciphers: handshake?.parameters?.ciphers };
+    if (trust) return certificateProblem(peer, trust, { ...rules, needsCurrentLists: true });
     if (isClientVerified) return undefined;
     // With `AllowInsecureFallback`, the handshake has accepted the certificate without a check.
     return handshake?.clientCa
-      ? certificateProblem(peer, handshake.clientCa, { intermediates })
+      ? certificateProblem(peer, handshake.clientCa, rules)
       : 'the certificate was not verified';
   }
 

@@ -210,5 +210,5 @@ const TLS_METHODS = [
     'receive',
   ],
   ...['start', 'verifyError', 'getALPNNegotiatedProtocol', 'getProtocol', 'getCipher', 'isSessionReused'],
-  ...['getPeerCertificate', 'destroySSL'],
+  ...['getPeerCertificate', 'getPeerX509Certificate', 'destroySSL'],
 ];

@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
-import type { SecureContext } from 'node:tls';
+import { type SecureContext, TLSSocket } from 'node:tls';
 import type {
   HandleBindings,
   HandleOwner,
@@ -151,7 +151,10 @@ export class TlsLayer implements TlsOwner {
       const { raw } = described;
       if (raw === undefined) return undefined;
       const { subject, subjectAltName = '' } = new X509Certificate(raw);
-      this.#peer = { subject, subjectAltName, raw, issuers: shownIssuers(described) };
+      const sent = this.#isServer
+        ? TLSSocket.prototype.getPeerX509Certificate.call({ _handle: this.stream })
+        : undefined;
+      this.#peer = { subject, subjectAltName, raw, issuers: shownIssuers(described, sent) };
     }
     return this.#peer;
   }

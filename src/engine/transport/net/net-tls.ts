@@ -1,3 +1,4 @@
+import type { X509Certificate } from 'node:crypto';
 import { isIP, type Socket } from 'node:net';
 import { connect, TLSSocket } from 'node:tls';
 import type { ClientSessions } from '../tls/client-sessions.js';
@@ -54,9 +55,9 @@ export class NetTls {
     const tls = new NetTls(socket, owner);
     socket.once('secure', () => {
       if (owner.closed) return;
-      const issuers = shownIssuers(socket.getPeerCertificate(true));
-      const own = peerCertificateOf(socket);
-      const peer = own && { ...own, issuers };
+      const described = socket.getPeerCertificate(true);
+      const sent = socket.getPeerX509Certificate();
+      const peer = sent && { ...peerCertificateOf(sent), issuers: shownIssuers(described, sent) };
       tls.#evaluated(peer, clientCertificate === 'require' ? clientRefusal(socket, peer) : undefined);
     });
     return tls;
@@ -87,7 +88,9 @@ export class NetTls {
     });
     socket.once('secureConnect', () => {
       if (owner.closed) return;
-      const peer = socket.isSessionReused() ? known?.peer : peerCertificateOf(socket);
+      // Node removes the leaf from the chain that it returns, so this call works only once.
+      const sent = socket.isSessionReused() ? undefined : socket.getPeerX509Certificate();
+      const peer = socket.isSessionReused() ? known?.peer : sent && peerCertificateOf(sent);
       const refusal = isUnverified ? undefined : identityRefusal(peer, options);
       if (refusal !== undefined) sessions.drop(context, sessionKey);
       tls.#evaluated(peer, refusal);
@@ -120,15 +123,8 @@ export class NetTls {
   }
 }
 
-/** Call it only once: on a client, Node removes the leaf from the chain that it returns. */
-function peerCertificateOf(socket: TLSSocket): PeerCertificate | undefined {
-  const certificate = socket.getPeerX509Certificate();
-  if (certificate === undefined) return undefined;
-  return {
-    subject: certificate.subject,
-    subjectAltName: certificate.subjectAltName ?? '',
-    raw: certificate.raw,
-  };
+function peerCertificateOf({ subject, subjectAltName = '', raw }: X509Certificate): PeerCertificate {
+  return { subject, subjectAltName, raw };
 }
 
 /**

@@ -5,8 +5,6 @@ import { fromDer, toDer } from './peer-certificate.js';
 import { Certificates } from './pem.js';
 
 export const PARTIAL_CHAIN = 0x80000;
-/** This level refuses RSA keys below 2048 bits and SHA-1 signatures, as nginx does with a current OpenSSL. */
-const SECURITY_LEVEL = 2;
 /** nginx reports this error of OpenSSL as the next one, which backends may look for. */
 const NO_LOCAL_ISSUER = 20;
 const UNVERIFIED_LEAF = 21;
@@ -38,7 +36,7 @@ export class TrustStore {
   }
 
   /** Returns OpenSSL's reason if the certificate is invalid. */
-  verify({ raw, issuers = [] }: PeerCertificate): VerifiedChain | string {
+  verify({ raw, issuers = [] }: PeerCertificate, securityLevel: number): VerifiedChain | string {
     const openssl = this.#openssl;
     const { c } = openssl;
     const certificates = [raw, ...issuers].map((der) => fromDer(openssl, der));
@@ -51,7 +49,7 @@ export class TrustStore {
         c.X509_STORE_CTX_init(context, this.#store, certificates[0] ?? 0, stack) === 1 &&
         c.X509_STORE_CTX_set_default(context, 'ssl_client') === 1;
       if (!isReady) return 'a certificate cannot be read';
-      c.X509_VERIFY_PARAM_set_auth_level(c.X509_STORE_CTX_get0_param(context), SECURITY_LEVEL);
+      c.X509_VERIFY_PARAM_set_auth_level(c.X509_STORE_CTX_get0_param(context), securityLevel);
       if (c.X509_verify_cert(context) !== 1) {
         const error = c.X509_STORE_CTX_get_error(context);
         return c.X509_verify_cert_error_string(error === NO_LOCAL_ISSUER ? UNVERIFIED_LEAF : error) ?? '';

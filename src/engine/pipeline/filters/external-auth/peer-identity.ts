@@ -14,7 +14,7 @@ interface PeerIdentity {
 }
 
 const NOBODY: PeerIdentity = { principal: '', certificate: '' };
-const RULES = { intermediates: 4 };
+const MAX_INTERMEDIATES = 4;
 const identities = new WeakMap<DownstreamContext, PeerIdentity>();
 
 /** Empty unless the CAs of the Gateway vouch for the certificate. It is checked once per connection. */
@@ -26,8 +26,9 @@ export function peerIdentityOf(context: DownstreamContext): PeerIdentity {
 
 function identify({ clientCertificate, handshake, isClientVerified }: DownstreamContext): PeerIdentity {
   if (!clientCertificate || handshake?.clientCa === undefined) return NOBODY;
+  const rules = { intermediates: MAX_INTERMEDIATES, ciphers: handshake.parameters?.ciphers };
   // With `AllowInsecureFallback`, the handshake also accepts a certificate that the client has issued itself.
-  if (!isClientVerified && certificateProblem(clientCertificate, handshake.clientCa, RULES) !== undefined)
+  if (!isClientVerified && certificateProblem(clientCertificate, handshake.clientCa, rules) !== undefined)
     return NOBODY;
   const certificate = new X509Certificate(clientCertificate.raw);
   const names = alternativeNamesOf(certificate.subjectAltName ?? '');
