@@ -141,6 +141,8 @@ export class Unresolved extends Error implements WithMessage {
  */
 export interface References {
   readonly namespace: string;
+  /** The policy stands for the annotations of an Ingress. */
+  readonly isOfIngress: boolean;
   /** The GeoIP databases that the configuration file names. */
   readonly geoDatabases: readonly GeoDatabase[];
   secret(name: string, field: string): Readonly<Record<string, string>>;

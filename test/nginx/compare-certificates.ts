@@ -187,8 +187,8 @@ function compare(one: CertificateCase, verifier: Verifier, over: string, actual:
   const ofNginx = expected.get(title);
   const row = one.differs?.[verifier];
   const isSameVerdict = (actual === REFUSED) === (ofNginx === REFUSED);
-  // A Gateway without a policy sends no names.
-  const isSame = verifier === 'Gateway' ? isSameVerdict : actual === ofNginx;
+  // A Gateway without a policy sends no names, and a policy sends them in its own format.
+  const isSame = verifier === 'Gateway' || verifier === 'caFrom' ? isSameVerdict : actual === ofNginx;
   const isRight = row === undefined ? isSame : !isSameVerdict && REFERENCE.includes(`| ${row}`);
   compared++;
   if (process.env['VERBOSE'] === '1') console.log(`${title}, ${verifier} over ${over}: ${actual}`);

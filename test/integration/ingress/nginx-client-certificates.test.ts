@@ -113,6 +113,13 @@ describe('client certificates under the auth-tls annotations of ingress-nginx', 
     expect(headers['ssl-client-cert']).to.match(/^-----BEGIN%20CERTIFICATE-----%0A.*-----%0A$/);
   });
 
+  it("have nginx's format of names beyond ASCII", async () => {
+    await on.sendRequest('/', showing(partners.client('Jürgen')));
+    expect(on.service.requests.at(-1)?.headers).to.include({
+      'ssl-client-subject-dn': String.raw`CN=J\C3\BCrgen`,
+    });
+  });
+
   it('are verified before a snippet runs, and are available in its variables', async () => {
     expect((await scripted.sendRequest('/', mallory)).status).to.equal(400);
     expect((await scripted.sendRequest('/', alice)).body).to.match(

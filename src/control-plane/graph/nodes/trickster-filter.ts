@@ -45,7 +45,7 @@ function readProgram(
   scope: Scope,
 ): { readonly program?: FilterProgram; readonly missing?: Message } {
   const { source = '', sourceFrom, parameters = {}, secrets = {} } = filter.spec;
-  const references = new PolicyReferences(filter.metadata.namespace, secretsOfFilter(filter), scope);
+  const references = new PolicyReferences(filter.metadata, secretsOfFilter(filter), scope);
   let program: FilterProgram | undefined;
   try {
     const code = sourceFrom ? references.value('ConfigMap', sourceFrom, 'spec.sourceFrom') : source;

@@ -29,6 +29,8 @@ export interface ClientCertificateAuth {
   /** An RE2 pattern for the whole subject in RFC 4514 format. */
   readonly subject?: string;
   readonly headers: readonly { readonly part: CertificatePart; readonly header: string }[];
+  /** The subject and issuer have nginx's format, in headers and for `subject`. Only Ingresses set this. */
+  readonly hasNginxNames?: boolean;
   /** The URL that rejected clients are redirected to. Default: respond with 403. */
   readonly refusalUrl?: string;
 }

@@ -132,7 +132,7 @@ type Options = MethodOptions<typeof clientCertificateKeys>;
 type Spec = Described<typeof clientCertificateSchema>;
 
 interface ClientCertificateSettings
-  extends Omit<Spec, 'caFrom'>, Pick<ClientCertificateAuth, 'caBundle' | 'revocations'> {}
+  extends Omit<Spec, 'caFrom'>, Pick<ClientCertificateAuth, 'caBundle' | 'revocations' | 'hasNginxNames'> {}
 
 export const clientCertificateMethod: MethodDefinition<
   Spec,
@@ -160,7 +160,8 @@ function resolveCertificate({ caFrom, ...rest }: Spec, references: References): 
   const problem = rest.subject === undefined ? undefined : references.regexProblem(rest.subject);
   if (problem !== undefined) throw new Unresolved(atField(`${field}.subject`, problem));
   if (!caFrom) return rest;
-  return { ...rest, ...references.clientTrust(caFrom.kind ?? 'ConfigMap', caFrom.name, `${field}.caFrom`) };
+  const trust = references.clientTrust(caFrom.kind ?? 'ConfigMap', caFrom.name, `${field}.caFrom`);
+  return { ...rest, ...trust, ...(references.isOfIngress && { hasNginxNames: true }) };
 }
 
 /** A client certificate's parts under their names in policies. */

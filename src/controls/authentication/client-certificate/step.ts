@@ -30,9 +30,6 @@ export interface ClientCertificateOptions extends Omit<
   readonly subject?: Pattern | undefined;
 }
 
-/** The headers of ingress-nginx, whose names have nginx's format. Policies that `migrate` writes use them too. */
-const NGINX_HEADER = /^ssl-client-(?:subject|issuer)-dn$/i;
-
 /** Authenticates by the certificate of the client's TLS connection. It is checked once per connection. */
 export class ClientCertificateAuthenticator implements Authenticator {
   readonly identityFields: IdentityFields;
@@ -75,13 +72,28 @@ export class ClientCertificateAuthenticator implements Authenticator {
   }
 
   #isWanted(certificate: X509Certificate): boolean {
-    const { names, subject, headers } = this.#options;
-    // The pattern is matched against the text that the backend gets.
-    const header = headers.find(({ part }) => part === 'subject')?.header ?? '';
+    const { names, subject } = this.#options;
     return (
       (names.length === 0 || hasName(certificate, names)) &&
-      subject?.test(nameOf(certificate, 'subject', header)) !== false
+      subject?.test(this.#nameOf(certificate, 'subject')) !== false
     );
+  }
+
+  #nameOf(certificate: X509Certificate, part: 'subject' | 'issuer'): string {
+    return this.#options.hasNginxNames
+      ? nginxNameOf(certificate.raw, part)
+      : distinguishedName(certificate[part]);
+  }
+
+  #partOf(
+    certificate: X509Certificate,
+    part: Exclude<CertificatePart, 'verification'>,
+    header: string,
+  ): string | undefined {
+    if (part !== 'subject' && part !== 'issuer') return detailOf(certificate, part, header);
+    const name = this.#nameOf(certificate, part);
+    // A header value cannot end with a space, so backends of nginx do not see an escaped one there either.
+    return this.#options.hasNginxNames ? name.trimEnd() : name;
   }
 
   #problemOf(peer: PeerCertificate, { isClientVerified, handshake }: DownstreamContext): string | undefined {
@@ -104,7 +116,8 @@ export class ClientCertificateAuthenticator implements Authenticator {
 
   #identityOf(certificate: X509Certificate | undefined, verification: string): readonly string[] {
     return this.#options.headers.flatMap(({ part, header }) => {
-      const value = part === 'verification' ? verification : certificate && partOf(certificate, part, header);
+      const value =
+        part === 'verification' ? verification : certificate && this.#partOf(certificate, part, header);
       const text = value === undefined ? undefined : fieldValueOf(value);
       return text === undefined || text === '' ? [] : [header.toLowerCase(), text];
     });
@@ -123,18 +136,12 @@ function holderOf(
   };
 }
 
-function partOf(
+function detailOf(
   certificate: X509Certificate,
-  part: Exclude<CertificatePart, 'verification'>,
+  part: Exclude<CertificatePart, 'verification' | 'subject' | 'issuer'>,
   header: string,
 ): string | undefined {
   switch (part) {
-    case 'subject':
-    case 'issuer':
-      // A header value cannot end with a space, so backends of nginx do not see an escaped one there either.
-      return NGINX_HEADER.test(header)
-        ? nameOf(certificate, part, header).trimEnd()
-        : nameOf(certificate, part, header);
     case 'subject-alt-names':
       return certificate.subjectAltName;
     case 'serial-number':
@@ -147,12 +154,6 @@ function partOf(
         ? `:${certificate.raw.toString('base64')}:`
         : encodeURIComponent(certificate.toString());
   }
-}
-
-function nameOf(certificate: X509Certificate, part: 'subject' | 'issuer', header: string): string {
-  return NGINX_HEADER.test(header)
-    ? nginxNameOf(certificate.raw, part)
-    : distinguishedName(certificate[part]);
 }
 
 function hasName({ subjectAltName = '' }: X509Certificate, wanted: readonly string[]): boolean {

@@ -30,6 +30,7 @@ import { findFilter } from '../../references/filter-ref.js';
 import type { NamedEndpoint } from '../../references/named-endpoint.js';
 import { isPermitted } from '../../references/reference-grant.js';
 import type { BackendTarget } from '../../references/resolved-backend.js';
+import { isImplied } from '../../../apis/ingress/implied-names.js';
 import { findRevocations } from '../../references/revocations.js';
 import type { ClientTrust } from '../../../../shared/ir/tls.js';
 import type { ProblemId } from '../../../../shared/causes/object-problems.js';
@@ -38,6 +39,7 @@ import { unavailableSecret } from '../../references/unavailable-secret.js';
 /** The objects that one TricksterTrafficPolicy or TricksterFilter may refer to. */
 export class PolicyReferences implements References {
   readonly namespace: string;
+  readonly isOfIngress: boolean;
   /** The problems that do not stop the policy. */
   readonly skipped: Message[] = [];
   /** The first reference that cannot be resolved and does not stop the policy. */
@@ -48,13 +50,14 @@ export class PolicyReferences implements References {
   readonly #allowsAnyAppProtocol: boolean;
 
   constructor(
-    namespace: string,
+    owner: { readonly namespace: string; readonly name: string },
     watchedSecrets: readonly string[],
     scope: Scope,
     allowsAnyAppProtocol = false,
   ) {
     this.#allowsAnyAppProtocol = allowsAnyAppProtocol;
-    this.namespace = namespace;
+    this.namespace = owner.namespace;
+    this.isOfIngress = isImplied(owner);
     this.#scope = scope;
     this.#watchedSecrets = watchedSecrets;
   }

@@ -35,7 +35,7 @@ interface TrafficReading {
 export function readTrafficSettings(policy: TricksterTrafficPolicy, scope: Scope): TrafficReading {
   const { spec } = policy;
   const references = new PolicyReferences(
-    policy.metadata.namespace,
+    policy.metadata,
     secretsOfPolicy(spec),
     scope,
     'allowsAnyAppProtocol' in policy,

@@ -134,21 +134,22 @@ describe('certificates of clients', () => {
     });
   }
 
-  it("have nginx's format in nginx's headers, and for the pattern beside them", () => {
+  it("have nginx's format for Ingresses, and UTF-8 in policies under any header name", () => {
     const context = shown(new X509Certificate(authority.client('Jürgen').certificate));
-    const verdictOf = (header: string, pattern: string) =>
+    const verdictOf = (header: string, pattern: string, hasNginxNames = false) =>
       authenticator({
         headers: [{ part: 'subject', header }],
         subject: compilePattern(pattern),
+        hasNginxNames,
       }).authenticate(new FakeExchange({}, { context }));
-    expect(verdictOf('ssl-client-subject-dn', String.raw`CN=J\\C3\\BCrgen`)).to.deep.include({
+    expect(verdictOf('ssl-client-subject-dn', String.raw`CN=J\\C3\\BCrgen`, true)).to.deep.include({
       user: 'CN=Jürgen',
       identity: ['ssl-client-subject-dn', String.raw`CN=J\C3\BCrgen`],
     });
-    expect(verdictOf('ssl-client-subject-dn', 'CN=Jürgen').allowed).to.equal(false);
-    expect(verdictOf('x-subject', 'CN=Jürgen')).to.deep.include({
-      identity: ['x-subject', Buffer.from('CN=Jürgen').toString('latin1')],
-    });
+    for (const header of ['ssl-client-subject-dn', 'x-subject'])
+      expect(verdictOf(header, 'CN=Jürgen')).to.deep.include({
+        identity: [header, Buffer.from('CN=Jürgen').toString('latin1')],
+      });
   });
 
   it('that are refused can be sent elsewhere', () => {
