@@ -1,3 +1,5 @@
+import { toPem } from '../formats/tls/revocation-list.js';
+import type { AccessControl } from './access-control.js';
 import type { CachePolicy } from './cache-policy.js';
 import { withServerBlocks } from './printed-snippets.js';
 import type { ProxyConfiguration } from './proxy-configuration.js';
@@ -5,9 +7,9 @@ import type { Upstream } from './upstream.js';
 
 /**
  * The configuration as `translate` and `/trickster/config` print it. Scripts read this output, so it keeps the fields
- * that the engine has replaced: `loadBalancing` (now `balancing.method`) and `keyParams` (now `keyQuery`).
- * A listener without a body limit has `maxRequestBodyBytes: -1`. Each snippet program has its server blocks, unless the
- * caller hides the programs anyway.
+ * that the engine has replaced: `loadBalancing` (now `balancing.method`), `keyParams` (now `keyQuery`) and `crl` (now
+ * `revocations`). A listener without a body limit has `maxRequestBodyBytes: -1`. Each snippet program has its server
+ * blocks, unless the caller hides the programs anyway.
  */
 export function printedConfiguration(
   configuration: ProxyConfiguration,
@@ -18,6 +20,7 @@ export function printedConfiguration(
     ...configuration,
     accessControls: [...controls.values()]
       .filter(({ type }) => type !== 'server-snippet')
+      .map(withCrl)
       .map((control) => (hidesPrograms ? control : withServerBlocks(control, (key) => controls.get(key)))),
     listeners: configuration.listeners.map((listener) => ({
       ...listener,
@@ -26,6 +29,16 @@ export function printedConfiguration(
     upstreams: [...configuration.upstreams].map(withLoadBalancing),
     policies: [...configuration.policies].map(withKeyParams),
   };
+}
+
+function withCrl(control: AccessControl): AccessControl {
+  if (control.type !== 'authentication') return control;
+  const ways = control.ways.map((way) =>
+    way.type === 'client-certificate' && way.revocations
+      ? { ...way, crl: way.revocations.map(toPem).join('') }
+      : way,
+  );
+  return { ...control, ways };
 }
 
 function withLoadBalancing(upstream: Upstream): Upstream & { readonly loadBalancing: string } {

@@ -94,6 +94,13 @@ function readList(der: Buffer, room: number): RevocationList {
   };
 }
 
+export function toPem({ der }: RevocationList): string {
+  const lines = Buffer.from(der)
+    .toString('base64')
+    .replaceAll(/.{1,64}/g, '$&\n');
+  return `-----BEGIN X509 CRL-----\n${lines}-----END X509 CRL-----\n`;
+}
+
 const signers = new BoundedMap<boolean>(10_000);
 
 /** The lists that have the name and the signature of a CA. */
