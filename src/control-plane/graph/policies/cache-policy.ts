@@ -44,7 +44,9 @@ export function resolveCachePolicy(
   const { targets, read, fault, isUnreadable } = policy.check ?? checkTricksterCachePolicy(policy);
   const unknown = findUnknownName(read.settings, names);
   const cause = fault ?? unknown;
-  const disablesCaching = cause !== undefined && (isUnreadable || mayLimitSharing(policy.spec));
+  // A provider keeps tenants apart, which a broader policy would not do.
+  const limitsSharing = policy.spec.provider !== undefined || mayLimitSharing(policy.spec);
+  const disablesCaching = cause !== undefined && (isUnreadable || limitsSharing);
   const problem = disablesCaching ? suffixed(cause, '; caching is off for the targets') : cause;
   const id = `${metadata.namespace}/${metadata.name}`;
   const { purgeRequests } = read.settings;
@@ -56,7 +58,7 @@ export function resolveCachePolicy(
     targets,
     ...read,
     ...(purgeRequests && { settings: { ...read.settings, purgeRequests: { ...purgeRequests, scope: id } } }),
-    ...(unknown && NO_SETTINGS),
+    ...(unknown && !disablesCaching && NO_SETTINGS),
     ...(problem && { refused: cachePolicyConditions.invalid(problem) }),
     disablesCaching,
     resolvedRefs:

@@ -261,11 +261,22 @@ describe('a value of a later version', function () {
           { bypass: { requestCookies: 'NeverStore' } },
           { handler: 'proxy' },
           { maxTTL: '0s' },
+          { freshness: { maxTTL: '0m0s' } },
+          { provider: 'prometheus' },
         ]) {
           expect(served(limit).outcome).to.equal('not cached');
           expect(served(limit).status).to.include('caching is off');
         }
       });
+
+    it('keeps its own query limits if only its cache is not defined', () => {
+      const spec = { provider: 'prometheus', cacheName: 'gone', timeSeries: { maxQueryRange: '1h' } };
+      expect(serve([...site(), k8s.cachePolicy('shop/later', 'web', spec)]).policy).to.include({
+        handler: 'proxy',
+        keepsQueryLimits: true,
+        maxQueryRangeMs: 3_600_000,
+      });
+    });
 
     it('spares the routes that it does not target', () => {
       expect(outcomeWith(k8s.cachePolicy('shop/later', 'other', LATER))).to.equal('cached');
