@@ -135,7 +135,11 @@ describe('external authorization over gRPC', () => {
 
   for (const trusted of [false, true])
     it(`gives the backend the request ID and x-envoy headers that the service saw, from ${trusted ? 'a trusted proxy' : 'a client'}`, async () => {
-      const headers = { 'x-request-id': 'forged', 'x-envoy-internal': 'true', 'x-envoy-original-path': '/a' };
+      const headers = {
+        'x-request-id': 'forged',
+        'x-envoy-internal': 'true',
+        'x-envoy-decorator-operation': '/a',
+      };
       const exchange = new FakeExchange({ headers }, { context: { remoteAddress: '192.0.2.7', trusted } });
       await run(exchange);
       const checked = Object.entries(seen?.attributes.request.http.headers ?? {});
@@ -148,7 +152,7 @@ describe('external authorization over gRPC', () => {
         Object.fromEntries(Object.entries(others).filter(([name]) => name.includes('envoy'))),
       ).to.deep.equal({
         'x-envoy-external-address': '192.0.2.7',
-        ...(trusted && { 'x-envoy-original-path': '/a' }),
+        ...(trusted && { 'x-envoy-decorator-operation': '/a' }),
       });
     });
 
