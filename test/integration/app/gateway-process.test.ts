@@ -286,6 +286,8 @@ spec:
       // no concurrency limit,
       ...(['backendActiveRequests', 'backendConcurrencyLimit', 'backendQueueLength'] as const),
       ...(['backendQueueRequests', 'backendQueueWait'] as const),
+      // no metrics of ingress-nginx,
+      'nginxMetricsDropped',
       // no gRPC call,
       'routeGrpcCalls',
       // no configuration file that was changed, and nothing went wrong.
