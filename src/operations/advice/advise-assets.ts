@@ -26,6 +26,7 @@ const CONFIRM =
   'Everyone may read all files under these prefixes, no cookie changes them, and they may be five minutes old.';
 const CONFIRM_LOGIN = 'All users who pass the login at the gateway may share these files.';
 const CONFIRM_NAMES = 'The objects replace those of the same name. Add back the annotations of other tools.';
+const MAX_CHECKED_FILES = 20;
 /** These settings replace inherited lifetimes. A Service's policy takes precedence, so only `maxTTL` limits that. */
 const FIVE_MINUTES = { overrideTTL: '5m', statusTTLs: {}, maxTTL: '5m' };
 /** These annotations depend on the path, or may be set only once for a host. */
@@ -61,9 +62,11 @@ export function adviseAssets(
 
 /** The recipe removes all cookies, so a file behind the application's login would fail for signed-in users too. */
 function cookielessCheck({ prefix, files }: AssetDirectory): readonly string[] {
-  const url = files.find(({ urlToCheck }) => urlToCheck)?.urlToCheck?.replaceAll("'", '%27');
-  const text = `${prefix} has files that were never requested without cookies. The backend must answer 200 to:`;
-  return url ? [`${text} curl -gI '${url}'`] : [];
+  const urls = [...new Set(files.flatMap(({ urlToCheck }) => urlToCheck ?? []))];
+  const quoted = urls.slice(0, MAX_CHECKED_FILES).map((url) => `'${url.replaceAll("'", '%27')}'`);
+  const others = urls.length > quoted.length ? ` ${urls.length - quoted.length} more are not listed.` : '';
+  const text = `${prefix} has files that were never requested without cookies.${others} Each must return 200:`;
+  return urls.length > 0 ? [`${text} curl -gI ${quoted.join(' ')}`] : [];
 }
 
 function toYaml({ apiVersion, kind, metadata, spec }: Manifest): string {
@@ -92,6 +95,11 @@ function inheritsLongerLifetime({ rules }: HostRules, { configuration }: PassOut
 
 function routingOf(id: string, directories: Directories, { cluster }: PassOutcome, host: HostRules): Routing {
   const isIngress = id.startsWith('Ingress/');
+  const hasPattern = [...host.rules, ...host.others].some(({ matches }) =>
+    matches.some(({ path }) => path.type === 'regex'),
+  );
+  // Ingress paths rank by their length, so a prefix can take requests from a shorter regular expression.
+  if (isIngress && hasPattern) return 'a path of the host is a regular expression, and could lose requests';
   const obstacle = directories
     .map((one) => conflictOf(one, host) || obstacleOf(one, host.rules, isIngress))
     .find(Boolean);

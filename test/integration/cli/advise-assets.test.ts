@@ -146,6 +146,15 @@ const REFUSED = {
   session: [/sessions/, route('session', { sessionPersistence: { type: 'Cookie' } })],
   header: [/by header/, route('header', {}, { matches: [{ headers: [{ name: 'X-Canary', value: '1' }] }] })],
   secret: [/credential/, route('secret', { filters: [setting('X-API-Key')] })],
+  'ingress-regex': [
+    /regular expression/,
+    ingress('ingress-regex'),
+    k8s.ingress(
+      'shop/source-maps',
+      { rules: [k8s.ingressRule('ingress-regex.test', 'web', '/.*\\.map$', 'ImplementationSpecific')] },
+      { annotations: k8s.nginxAnnotations({ 'use-regex': 'true' }) },
+    ),
+  ],
   'ingress-alias': [/server-alias/, ingress('ingress-alias', { 'server-alias': 'alias.test' })],
 } as const;
 
