@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 
 import { parseObjectKey } from '../../shared/formats/object-keys.js';
+import type { Server } from '../../shared/ir/listener.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import type { Certificate } from '../../shared/ir/tls.js';
 import { GATEWAY_NAMESPACE } from '../../control-plane/apis/ingress/implied-names.js';
@@ -31,16 +32,26 @@ export function certificateText(
 ): string {
   const byKey = new Map(certificates.map((one) => [one.key, one]));
   const hostnames = new Map(Array.from(virtualHosts, ({ key, hostname }) => [key, hostname]));
-  const lines = new Set([headerOf(NAME, 'gauge', 'Unix time at which the certificate of a host expires')]);
-  for (const { hostname, tls, ingress, application } of listeners.flatMap(({ servers }) => servers)) {
+  const lines = new Map<string, string>();
+  // Several servers list a host. Its one series is that of the most specific server, which comes last.
+  const rankOf = ({ hostname }: Server): number =>
+    hostname === '' ? 0 : hostname.startsWith('*') ? hostname.length : 1000;
+  const all = listeners.flatMap(({ servers }) => servers).sort((a, b) => rankOf(a) - rankOf(b));
+  for (const { hostname, tls, ingress, application } of all) {
     const certificate = byKey.get(tls?.certificates[0] ?? '');
     if (!certificate || application.type !== 'http') continue;
     const hosts = ingress ? application.virtualHosts : [];
     const names = hosts.map((key) => hostnames.get(key) ?? '').filter((name) => name !== '');
     for (const host of hostname === '' ? ['_', ...names] : names) {
       const { identifier, secret, seconds } = factsOf(certificate);
-      lines.add(lineOf(NAME, labelsOf({ class: controllerClass, host, identifier, ...secret }), seconds));
+      lines.set(
+        host,
+        lineOf(NAME, labelsOf({ class: controllerClass, host, identifier, ...secret }), seconds),
+      );
     }
   }
-  return [...lines].join('');
+  return (
+    headerOf(NAME, 'gauge', 'Unix time at which the certificate of a host expires') +
+    [...lines.values()].join('')
+  );
 }

@@ -30,6 +30,9 @@ describe('the metrics of ingress-nginx', function () {
   });
   const denied = add('denied', 'allowlist-source-range: 192.0.2.0/24');
   add('secure', '', { host: 'a.secure.test', spec: 'tls: [{hosts: ["*.secure.test"], secretName: site}]' });
+  add('named', '', { host: 'b.secure.test', spec: 'tls: [{hosts: [b.secure.test], secretName: site}]' });
+  add('exact', '', { spec: 'tls: [{hosts: [exact.test], secretName: exact}]' });
+  fixture.add(k8s.tlsSecret('shop/exact', selfSigned(['exact.test'])));
   const slow = add('slow');
   add('sized');
   const rooted = add('rooted', 'app-root: /app', { paths: { '/': 'Prefix', '/foo/': 'Prefix' } });
@@ -155,6 +158,8 @@ describe('the metrics of ingress-nginx', function () {
       },
       value: validToDate.getTime() / 1000,
     });
+    const ofExact = samples.filter(({ labels }) => labels['host'] === 'exact.test');
+    expect(ofExact.map(({ labels }) => labels['secret_name'])).to.deep.equal(['exact']);
     const hosts = samples.map(({ labels }) => labels['host']);
     expect(hosts).to.deep.equal([...new Set(hosts)]);
     for (const host of ['_', 'nocert.test', 'api.test'])
