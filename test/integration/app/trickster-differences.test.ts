@@ -74,8 +74,7 @@ describe('The differences from Trickster', () => {
   });
 
   it('the backends of a TCPRoute are probed', async () => {
-    let probes = 0;
-    const backend = createServer((socket) => socket.end(String(++probes)).on('error', () => undefined));
+    const backend = createServer((socket) => socket.end().on('error', () => undefined));
     await once(backend.listen(0, '127.0.0.1'), 'listening');
     const endpoint = `127.0.0.1:${(backend.address() as AddressInfo).port}`;
     const gateway = await startGateway({
@@ -89,7 +88,13 @@ describe('The differences from Trickster', () => {
       config: { kubernetes: { defaults: { addressing: 'shared', health_mode: 'probe' } } },
     });
     try {
-      await until(() => probes > 0, 20, 30_000);
+      // On Linux, the backend accepts no connection for a check.
+      const SUCCESS = /healthcheck_probe_latency_seconds_count\{.*result="success".*\} [1-9]/;
+      await until(
+        async () => SUCCESS.test(await (await fetch(`${gateway.metrics}/metrics`)).text()),
+        100,
+        30_000,
+      );
     } finally {
       await gateway.stop();
       backend.close();

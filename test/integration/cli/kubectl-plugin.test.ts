@@ -182,7 +182,7 @@ describe('kubectl trickster', function () {
     const { stdout } = await run('cache');
     expect(stdout)
       .to.match(/^In memory: 2 objects, .*, 3 uses/)
-      .and.match(/60\.0% +5 {2}HTTPRoute shop\/web/);
+      .and.match(/60\.0% +0\.0% +5 {2}HTTPRoute shop\/web/);
     expect(stdout).to.match(/hottest\n.* 3 +\w+ {2}http:\/\/shop\.test\/page\n$/);
     expect((await run('cache', '--pod', 'a')).stdout).to.match(/^In memory: 1 object, /);
     expect((await run('cache', 'http://shop.test/page')).stdout).to.match(
