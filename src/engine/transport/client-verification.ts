@@ -1,7 +1,7 @@
 /**
- * Verifies client certificates after the handshake, on every transport. OpenSSL decides whether a chain is valid.
- * Revocation is checked here, because OpenSSL would read every list in every worker, and refuses all clients of a CA
- * whose list is missing or has expired.
+ * Verifies client certificates after the handshake, on every transport. OpenSSL decides whether a chain is valid,
+ * wherever it can be called. Revocation is checked here, because OpenSSL would read every list in every worker, and
+ * refuses all clients of a CA whose list is missing or has expired.
  */
 import { X509Certificate } from 'node:crypto';
 
@@ -9,7 +9,9 @@ import { certificatesOf } from '../../shared/formats/tls/certificates.js';
 import { covers, listsOf, type RevocationList, revokes } from '../../shared/formats/tls/revocation-list.js';
 import type { ClientTrust } from '../../shared/ir/tls.js';
 import { WeakCache } from '../../shared/util/collections/weak-cache.js';
+import { canCallOpenSsl } from './openssl/library.js';
 import { TrustStore } from './openssl/trust-store.js';
+import { FallbackTrustStore } from './tls/fallback-trust-store.js';
 import type { PeerCertificate } from './transport.js';
 
 /** This level refuses RSA keys below 2048 bits and SHA-1 signatures, as nginx does with a current OpenSSL. */
@@ -25,7 +27,7 @@ interface VerificationRules {
 }
 
 interface Authorities {
-  readonly store: TrustStore;
+  readonly store: Pick<TrustStore, 'verify' | 'chainOf'>;
   readonly certificates: readonly X509Certificate[];
 }
 
@@ -37,7 +39,7 @@ export function authoritiesOf(trust: ClientTrust): Authorities {
   const authorities =
     byTrust.get(trust) ??
     byBundle.get(trust.caBundle, (pem) => ({
-      store: new TrustStore(pem),
+      store: canCallOpenSsl() ? new TrustStore(pem) : new FallbackTrustStore(pem),
       certificates: certificatesOf(pem),
     }));
   byTrust.set(trust, authorities);
@@ -73,8 +75,7 @@ export function revocationRefusal(
   const peer = validation?.mode === 'require' && validation.revocations && connection.peerCertificate();
   if (!peer) return undefined;
   // Node does not tell which chain it has verified, and the client could send a second one as a decoy.
-  // The handshake has already applied the listener's security level.
-  const verified = authoritiesOf(validation).store.verify(peer, 0);
+  const verified = authoritiesOf(validation).store.chainOf(peer);
   return typeof verified === 'string' ? verified : revocationProblem(verified.chain, validation, 0);
 }
 

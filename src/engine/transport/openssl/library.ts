@@ -111,6 +111,18 @@ export function loadOpenSsl(): OpenSsl {
   return (loaded ??= new OpenSsl(loadKoffi()));
 }
 
+let isCallable: boolean | undefined;
+
+/** Returns false if koffi's binary is missing, or Node does not export its OpenSSL symbols. */
+export function canCallOpenSsl(): boolean {
+  try {
+    isCallable ??= Boolean(loadOpenSsl());
+  } catch {
+    isCallable = false;
+  }
+  return isCallable;
+}
+
 export class OpenSsl {
   readonly c: Functions;
   /** The ProtocolNameList for the current handshake, from which `selectProtocol` chooses. */

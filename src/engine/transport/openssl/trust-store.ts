@@ -11,7 +11,7 @@ const UNVERIFIED_LEAF = 21;
 
 const unused = new FinalizationRegistry<number>((store) => loadOpenSsl().c.X509_STORE_free(store));
 
-interface VerifiedChain {
+export interface VerifiedChain {
   /** The DER certificates from the client's to the trust anchor. */
   readonly chain: readonly Buffer[];
   /** The number of certificates at the start of `chain` that are not in the CA bundle. */
@@ -33,6 +33,11 @@ export class TrustStore {
     if (needsPartialChains(caBundle)) c.X509_STORE_set_flags(this.#store, PARTIAL_CHAIN);
     for (const certificate of new Certificates(openssl, certificatesOf(caBundle).join('')).pointers)
       openssl.check(c.X509_STORE_add_cert(this.#store, certificate), 'CA bundle');
+  }
+
+  /** The chain of a client that the handshake has verified, and so has passed the listener's security level. */
+  chainOf(peer: PeerCertificate): VerifiedChain | string {
+    return this.verify(peer, 0);
   }
 
   /** Returns OpenSSL's reason if the certificate is invalid. */
