@@ -2,6 +2,7 @@ import { stringify } from 'yaml';
 
 import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
 import type { Kind } from '../../control-plane/apis/kinds.js';
+import { keyOf } from '../../control-plane/apis/meta.js';
 import { certificateNamesOf } from '../../control-plane/graph/references/certificate-secret.js';
 import { createLibraries } from '../../app/translation/libraries.js';
 import { configuredNames } from '../../options/configured-names.js';
@@ -44,7 +45,7 @@ import {
 } from './migrate-gateways-command.js';
 import { readMigrationFiles } from './migrate-input.js';
 import { describeFindings, describeReadiness, summarize } from './migrate-report.js';
-import { assessRouters, readTraefik, withoutRouters } from './migrate-traefik-ingresses.js';
+import { readTraefik, type TraefikIngresses } from './migrate-traefik-ingresses.js';
 import { readinessTable } from './readiness-table.js';
 
 export interface MigrateOptions extends GatewayFlags {
@@ -118,16 +119,12 @@ async function fromIngresses(
   const ingress = settingsFor(loaded, cluster, options.class, input);
   const settings = { ...migrationSettings(loaded, options), ingress, knowsSecrets };
   const all = migrateIngresses(cluster, settings);
-  const { sources, routers, describeUnapplied } = await readTraefik(
-    all,
-    { cluster: input, files },
-    loaded,
-    options,
-  );
+  const traefik = await readTraefik(all, { cluster: input, files }, loaded, options);
+  const { sources, routers, moved = [] } = traefik;
   if (routers && !routers.migration) return printGateways(routers, options);
-  const plain = routers?.migration
-    ? migrateIngresses(withoutRouters(cluster, routers.migration), settings)
-    : all;
+  const remaining = new Map(cluster.Ingress);
+  for (const one of moved) remaining.delete(keyOf(one.ingress));
+  const plain = moved.length > 0 ? migrateIngresses({ ...cluster, Ingress: remaining }, settings) : all;
   const converted = convertForeignIngresses(
     plain,
     input,
@@ -148,9 +145,8 @@ async function fromIngresses(
       exitCode,
     };
   }
-  const defaults = describeDefaults(converted, describeUnapplied);
-  const migration = withFaults(converted, input, loaded);
-  const { text, report } = printIngresses({ migration, all, routers, defaults }, options);
+  const migration = { ...converted, ...withFaults(converted, input, loaded) };
+  const { text, report } = printIngresses(migration, traefik, options);
   return { text, report: read + report, exitCode };
 }
 
@@ -183,28 +179,15 @@ function describeInput(
   ].join('');
 }
 
-function describeDefaults(
-  { hasTraefik, hasOtherController }: ReturnType<typeof convertForeignIngresses>,
-  ofTraefik: () => string,
-): string {
-  return `${hasTraefik ? ofTraefik() : ''}${hasOtherController ? NOT_READ : ''}`;
-}
-
-interface ConvertedIngresses {
-  /** The Ingresses that are not among Traefik's `routers`. */
-  readonly migration: Migration;
-  readonly all: Migration;
-  readonly routers: ConvertedGateways | undefined;
-  readonly defaults: string;
-}
-
 function printIngresses(
-  { migration, all, routers, defaults }: ConvertedIngresses,
+  migration: ReturnType<typeof convertForeignIngresses>,
+  { routers, moved = [], describeUnapplied }: TraefikIngresses,
   options: MigrateOptions,
 ): Omit<MigrateOutput, 'exitCode'> {
-  const { objects = [], report = '', migration: ofTraefik } = routers ?? {};
+  const defaults = `${migration.hasTraefik ? describeUnapplied() : ''}${migration.hasOtherController ? NOT_READ : ''}`;
+  const { objects = [], report = '' } = routers ?? {};
   if (options.check === true) {
-    const served = [...migration.served, ...(ofTraefik ? assessRouters(all, ofTraefik) : [])];
+    const served = [...migration.served, ...moved];
     const notes = defaults + report;
     return { text: `${describeReadiness({ ...migration, served })}${notes && `\n${notes}`}`, report: '' };
   }

@@ -35,9 +35,14 @@ export interface TraefikIngresses {
   readonly sources: readonly SourceObject[];
   /** The conversion of each Traefik whose settings apply. It has no `migration` if the input prevents it. */
   readonly routers?: ConvertedGateways;
+  /** The Ingresses that only `routers` converts, with the findings by which `--check` counts them. */
+  readonly moved?: readonly MigratedIngress[];
   /** Returns the report's lines for the Ingresses that are converted without Traefik's settings. */
   readonly describeUnapplied: () => string;
 }
+
+const OF_BOTH =
+  "has no class, so it is converted for both ingress-nginx and Traefik. Each Gateway has only its controller's restrictions: keep them on separate addresses, or set ingressClassName";
 
 /** `files` is undefined if `cluster` was read from the API server. */
 export async function readTraefik(
@@ -68,17 +73,30 @@ export async function readTraefik(
   if (flags.report === true) return read;
   const keys = new Set(candidates.map(({ ingress }) => keyOf(ingress)));
   const routers = convertGateways(state, loaded, { ...flags, copyClass: flags.gatewayClass }, keys);
-  return routers.migration?.routerSources.size === 0 ? read : { ...read, routers };
+  const { migration } = routers;
+  if (!migration) return { ...read, routers };
+  if (migration.routerSources.size === 0) return read;
+  const converted = served.filter(({ ingress }) => migration.routerSources.has(describe(ingress)));
+  // If the input shows ingress-nginx, an Ingress without a class also stays in its conversion.
+  const hasNginx =
+    [...IngressClass.values()].some(({ spec }) => spec.controller.includes('nginx')) ||
+    served.some(({ ingress, wasServedByNginx }) => wasServedByNginx && classNameOf(ingress));
+  const isOfBoth = (one: MigratedIngress): boolean =>
+    hasNginx && one.wasServedByNginx && !classNameOf(one.ingress);
+  const moved = converted.filter((one) => !isOfBoth(one)).map(assessorOf(migration));
+  const lines = converted
+    .filter(isOfBoth)
+    .map(({ ingress }) => `DIFFERS  ${describe(ingress)}: ${OF_BOTH}\n`);
+  // One address cannot serve a host in two ways, so Traefik's Gateway then gets the class of `--gateways`.
+  const result = lines.length === 0 ? routers : convertGateways(state, loaded, flags, keys);
+  return { ...read, moved, routers: { ...result, report: lines.join('') + result.report } };
 }
 
-export function withoutRouters(cluster: ClusterSnapshot, migration: GatewayMigration): ClusterSnapshot {
-  const others = [...cluster.Ingress].filter(([, one]) => !migration.routerSources.has(describe(one)));
-  return { ...cluster, Ingress: new Map(others) };
-}
-
-/** Gives the Ingresses that became routers the findings by which `--check` counts them. */
-export function assessRouters({ served }: Migration, migration: GatewayMigration): MigratedIngress[] {
-  const { findings, objects, originals, routerSources } = migration;
+function assessorOf({
+  findings,
+  objects,
+  originals,
+}: GatewayMigration): (one: MigratedIngress) => MigratedIngress {
   const different = new Set(findings.map(({ object }) => object));
   const closedRoutes = objects.filter((one) => JSON.stringify(one).includes('"type":"ExtensionRef"'));
   const nameOf = ({ kind, metadata }: Fields): string =>
@@ -87,11 +105,9 @@ export function assessRouters({ served }: Migration, migration: GatewayMigration
     ...findings.filter(({ isClosed }) => isClosed).map(({ object }) => object),
     ...closedRoutes.map((route) => originals.get(nameOf(route))),
   ]);
-  return served
-    .filter(({ ingress }) => routerSources.has(describe(ingress)))
-    .map((one) => {
-      const name = describe(one.ingress);
-      const effect = closed.has(name) ? 'closed' : different.has(name) ? 'different' : 'none';
-      return { ...one, findings: [{ what: "Traefik's routers, as listed below", message: '', effect }] };
-    });
+  return (one) => {
+    const name = describe(one.ingress);
+    const effect = closed.has(name) ? 'closed' : different.has(name) ? 'different' : 'none';
+    return { ...one, findings: [{ what: "Traefik's routers, as listed below", message: '', effect }] };
+  };
 }

@@ -259,14 +259,41 @@ describe("Traefik's Ingresses", () => {
       ingress(name, { ingressClassName: undefined }, annotations);
     const leftover = classless('wiki', { [`${NGINX}/proxy-body-size`]: '0' });
 
-    for (const more of [[], [k8s.ingressClass('nginx', 'k8s.io/ingress-nginx')]])
+    const list = () => ['--entryPoints.web.http.middlewares=shop-office@kubernetescrd'];
+    const nginxClass = k8s.ingressClass('nginx', 'k8s.io/ingress-nginx');
+
+    for (const [more, flags] of [
+      [[], {}],
+      [[nginxClass], { gateways: true }],
+    ] as const)
       it(`get their entry point's address list despite an annotation${more.length > 0 ? ' and a class' : ''} of ingress-nginx`, async () => {
-        const list = () => ['--entryPoints.web.http.middlewares=shop-office@kubernetescrd'];
-        await serving([leftover, classless('blog'), ...more], list, {}, async (site) => {
+        await serving([leftover, classless('blog'), ...more], list, flags, async (site) => {
           expect([await site.status('wiki/'), await site.status('blog/')]).to.deep.equal([403, 403]);
           expect(await site.status('wiki/', {}, SECURE)).to.equal(200);
           expect(site.report).to.match(/DIFFERS +Ingress shop\/wiki: .*proxy-body-size is not converted/);
         });
+      });
+
+    for (const evidence of [nginxClass, ingress('site', { ingressClassName: 'nginx' })])
+      it(`are converted for both controllers beside an ${String(evidence['kind'])} of ingress-nginx`, async () => {
+        const objects = [
+          evidence,
+          k8s.service('shop/echo'),
+          classless('admin', { [`${NGINX}/whitelist-source-range`]: '198.51.100.0/24' }),
+          classless('old', { [`${NGINX}/rewrite-target`]: '/public' }),
+          classless('secure', { [`${NGINX}/force-ssl-redirect`]: 'true' }),
+        ];
+        const both = [...objects, ...installed(...list()), OFFICE];
+        const alone = await migrate(objects, undefined, {});
+        const { text, report } = await migrate(both, undefined, {});
+        expect(alone.text).to.include('198.51.100.0/24').and.to.include('/public');
+        expect(text.slice(0, alone.text.length)).to.equal(alone.text);
+        const ofTraefik = text.slice(alone.text.length);
+        expect(ofTraefik).to.include('gatewayClassName: trickster-dedicated').and.to.include('192.0.2.0/24');
+        expect(ofTraefik).to.equal(`---\n${(await migrate(both, undefined, { gateways: true })).text}`);
+        expect(linesOf(report, 'for both ingress-nginx and Traefik')).to.have.length(3);
+        const { text: summary } = await migrate(both, undefined, { check: true });
+        expect(summary).to.match(evidence === nginxClass ? /^3 Ingresses/ : /^4 Ingresses/);
       });
 
     it("are Traefik's in a cluster too", async () => {
@@ -301,14 +328,23 @@ describe("Traefik's Ingresses", () => {
       });
   });
 
-  for (const [more, names] of [
-    [[], ['public-ingressroutes', 'inner-ingressroutes']],
-    [
-      [guardedAdmin('app'), OFFICE],
-      ['traefik-ingressroutes', 'traefik-ingressroutes-2'],
-    ],
-  ] as const)
-    it(`of two Traefiks get the Gateways ${names.join(' and ')}, whichever class is converted`, async () => {
+  it('name the Gateway after their class, even if the files have only that Traefik and its dashboard', async () => {
+    const { text } = await migrate(
+      [
+        ...installed('--providers.kubernetesingress.ingressClass=inner'),
+        k8s.ingressClass('inner', 'traefik.io/ingress-controller'),
+        ingress('vault', { ingressClassName: 'inner' }),
+        ingressRoute('dashboard', [{ ...route('PathPrefix(`/dashboard`)'), ...TO_API }]),
+      ],
+      undefined,
+      { class: 'inner' },
+    );
+    expect(text).to.include('name: inner-ingressroutes').and.not.to.include('traefik-ingressroutes');
+  });
+
+  for (const more of [[], [guardedAdmin('app'), OFFICE]])
+    it(`of two Traefiks get separate Gateways${more.length > 0 ? ' beside an IngressRoute' : ''}, whichever class is converted`, async () => {
+      const names = ['public-ingressroutes', 'inner-ingressroutes'];
       const classes = ['public', 'inner'];
       const objects = classes.flatMap((name) => [
         traefikDeployment([...CHART_ARGUMENTS, `--providers.kubernetesingress.ingressClass=${name}`], {

@@ -42,11 +42,11 @@ function explicitClassOf({ metadata, spec: { ingressClassName: name } }: SourceO
   return typeof name === 'string' ? name : (metadata.annotations?.[LEGACY_CLASS_ANNOTATION] ?? '');
 }
 
-/** The class of a Traefik's IngressRoutes names its Gateway. If it serves none, the class of its Ingresses does. */
-export function classOfGateway(sources: readonly SourceObject[], traefik?: Installation): string {
-  const source = sources.find((one) => !isIngress(one)) ?? sources[0];
-  if (!source || !traefik) return source ? classOf(source) : DEFAULT_CLASS;
-  return filterOf(traefik, `${providerOf(source)}.ingressClass`) || DEFAULT_CLASS;
+/** Traefik's settings alone name its Gateway, so that the name does not depend on the routes in the input. */
+export function classOfGateway([source]: readonly SourceObject[], traefik?: Installation): string {
+  if (!traefik) return source ? classOf(source) : DEFAULT_CLASS;
+  const names = ['CRD', 'Ingress'].map((one) => filterOf(traefik, `providers.kubernetes${one}.ingressClass`));
+  return names.find((name) => name !== '' && name !== DEFAULT_CLASS) ?? DEFAULT_CLASS;
 }
 
 /** Traefik serves an Ingress without a class unless its settings exclude it, whatever annotations the Ingress has. */
