@@ -21,7 +21,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: origin
-          image: trickster-gateway:0.12.0
+          image: trickster-gateway:0.12.1
           args: [demo-origin, --port, '8080']
           ports:
             - { name: http, containerPort: 8080 }
