@@ -156,6 +156,8 @@ export class Behaviors {
 
   /** Keys and session scopes name objects, and a refusal's reason quotes them. */
   readonly #withoutNames: Resolver = (field, value) => {
+    // An Ingress and its converted policy differ only in how they write non-ASCII certificate names.
+    if (field === 'hasNginxNames') return undefined;
     if (typeof value !== 'string') return value;
     // The upstream of a URL is named after its control, which also has the address.
     if (field === 'upstream' && !/^[A-Z]/.test(value)) return undefined;
