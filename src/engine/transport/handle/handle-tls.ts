@@ -151,10 +151,10 @@ export class TlsLayer implements TlsOwner {
       const { raw } = described;
       if (raw === undefined) return undefined;
       const { subject, subjectAltName = '' } = new X509Certificate(raw);
-      const sent = this.#isServer
-        ? TLSSocket.prototype.getPeerX509Certificate.call({ _handle: this.stream })
-        : undefined;
-      this.#peer = { subject, subjectAltName, raw, issuers: shownIssuers(described, sent) };
+      const issuers = shownIssuers(described, this.#isServer && !this.stream.verifyError(), () =>
+        TLSSocket.prototype.getPeerX509Certificate.call({ _handle: this.stream }),
+      );
+      this.#peer = { subject, subjectAltName, raw, issuers };
     }
     return this.#peer;
   }

@@ -1,4 +1,4 @@
-import type { X509Certificate } from 'node:crypto';
+import { X509Certificate } from 'node:crypto';
 import { isIP, type Socket } from 'node:net';
 import { connect, TLSSocket } from 'node:tls';
 import type { ClientSessions } from '../tls/client-sessions.js';
@@ -56,9 +56,14 @@ export class NetTls {
     socket.once('secure', () => {
       if (owner.closed) return;
       const described = socket.getPeerCertificate(true);
-      const sent = socket.getPeerX509Certificate();
-      const peer = sent && { ...peerCertificateOf(sent), issuers: shownIssuers(described, sent) };
-      tls.#evaluated(peer, clientCertificate === 'require' ? clientRefusal(socket, peer) : undefined);
+      // Without a certificate, the description is an empty object.
+      const own = 'raw' in described ? peerCertificateOf(new X509Certificate(described.raw)) : undefined;
+      const refusal = clientRefusal(socket, own);
+      const peer = own && {
+        ...own,
+        issuers: shownIssuers(described, refusal === undefined, () => socket.getPeerX509Certificate()),
+      };
+      tls.#evaluated(peer, clientCertificate === 'require' ? refusal : undefined);
     });
     return tls;
   }

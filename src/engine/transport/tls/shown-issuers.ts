@@ -3,19 +3,32 @@ import type { X509Certificate } from 'node:crypto';
 /** A certificate as Node describes it. A self-signed certificate names itself as its issuer. */
 export interface DescribedCertificate {
   readonly raw?: Buffer;
+  readonly valid_to?: string;
   readonly issuerCertificate?: DescribedCertificate;
 }
 
 /**
  * The unverified certificates that a client sent after its own, as DER, followed by their issuers among the listener's
- * CAs. Only `described` has the latter, and only `sent` is complete if the client's order is wrong.
+ * CAs. Node's description follows one path, and can miss the one that the handshake has verified. Only then is `sent`
+ * called, because Node never frees the certificates that it returns.
  */
 export function shownIssuers(
   described: DescribedCertificate,
-  sent: X509Certificate | undefined,
+  isVerified: boolean,
+  sent: () => X509Certificate | undefined,
 ): readonly Buffer[] {
-  const issuers = sent ? issuersOf(sent) : [];
-  return [...issuers, ...issuersOf(described).filter((der) => !issuers.some((one) => one.equals(der)))];
+  const path = issuersOf(described);
+  const leaf = isVerified && !reachesRoot(described) ? sent() : undefined;
+  const issuers = leaf ? issuersOf(leaf) : [];
+  return [...issuers, ...path.filter((der) => !issuers.some((one) => one.equals(der)))];
+}
+
+/** Whether the path ends at a self-signed certificate, and none on it has expired. */
+function reachesRoot(certificate: DescribedCertificate): boolean {
+  const { issuerCertificate: issuer, valid_to: end = '' } = certificate;
+  return (
+    issuer !== undefined && Date.now() <= Date.parse(end) && (issuer === certificate || reachesRoot(issuer))
+  );
 }
 
 function issuersOf(certificate: {
