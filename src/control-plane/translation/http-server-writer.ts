@@ -207,7 +207,7 @@ function sortedKeys(routes: readonly { readonly key: string }[]): readonly strin
   return [...new Set(routes.map(({ key }) => key))].sort();
 }
 
-function listenerOf({ listener }: ServerDraft['responding'][number]): ListenerNode {
+function listenerOf({ listener }: Pick<HostRoutes, 'listener'>): ListenerNode {
   return listener;
 }
 
@@ -243,14 +243,14 @@ function isSame(a: readonly HostRoutes[], b: readonly HostRoutes[]): boolean {
 }
 
 function writeServer(
-  { hostname, listeners, responding }: ServerDraft,
+  { hostname, listeners }: ServerDraft,
   hosts: readonly WrittenHost[],
   before: WrittenServer | undefined,
 ): WrittenServer {
   const virtualHosts = hosts.map(({ virtualHost }) => virtualHost);
   const ending = terminationOf(listeners);
-  const tls =
-    ending && toServerTls(withAllRevocations(ending, [...listeners, ...responding.map(listenerOf)]));
+  const serving = new Set([...listeners, ...hosts.flatMap(({ hostRoutes }) => hostRoutes.map(listenerOf))]);
+  const tls = ending && toServerTls(withAllRevocations(ending, [...serving]));
   const ingress = tls && ingressHandshakeOf(listeners);
   const server: Server = {
     hostname,

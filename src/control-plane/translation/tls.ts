@@ -1,6 +1,10 @@
 import type { CertificateNode } from '../graph/references/certificate-node.js';
 import type { ListenerNode, TerminationSpec } from '../graph/nodes/listener-node.js';
+import type { RevocationList } from '../../shared/formats/tls/revocation-list.js';
 import type { Certificate, ServerTls } from '../../shared/ir/tls.js';
+
+/** Two files of the maximum size. A worker checks the signature of every list. */
+const MAX_SHARED_LISTS = 2000;
 
 /** The TLS termination settings of a listener. Undefined for passthrough. */
 export function toServerTls({
@@ -26,15 +30,21 @@ export function withAllRevocations(
 ): TerminationSpec {
   const { clientValidation } = termination;
   if (!clientValidation) return termination;
-  const lists = listeners.flatMap(({ tls }) =>
+  const files = listeners.map(({ tls }) =>
     tls?.clientValidation?.caBundle === clientValidation.caBundle
       ? (tls.clientValidation.revocations ?? [])
       : [],
   );
-  const revocations = [...new Map(lists.map((list) => [list.digest, list])).values()];
-  return lists.length === 0
+  const united = new Map<string, RevocationList>();
+  // The shortest first, so that a neighbor's many lists cannot displace a few.
+  for (const lists of files.sort((a, b) => a.length - b.length)) {
+    const added = lists.filter(({ digest }) => !united.has(digest));
+    if (united.size + added.length <= MAX_SHARED_LISTS)
+      for (const list of added) united.set(list.digest, list);
+  }
+  return united.size === 0
     ? termination
-    : { ...termination, clientValidation: { ...clientValidation, revocations } };
+    : { ...termination, clientValidation: { ...clientValidation, revocations: [...united.values()] } };
 }
 
 export function toCertificate({ key, pair }: CertificateNode): Certificate | undefined {

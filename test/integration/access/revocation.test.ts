@@ -123,8 +123,31 @@ for (const transport of ['auto', 'handle', 'net'])
           k8s.httpRoute('shop/blog', 'gw2', [k8s.ruleTo('web')], { hostnames: ['blog.test'] }),
         ]);
         expect(await visitAll()).to.deep.equal(expected);
-        expect(await visitAll('blog.test')).to.deep.equal(expected);
+        expect(await visitAll('blog.test')).to.deep.equal(['200', second ? 'refused' : '200', '200']);
         expect(JSON.stringify([...(gateway.outcome?.statuses ?? [])])).not.to.include('HostnameConflict');
+      }
+    });
+
+    it('ignores the lists of a Gateway that has no route for the host', async () => {
+      const validation = { caCertificateRefs: [{ group: '', kind: 'ConfigMap', name: 'copy' }] };
+      const tls = { certificateRefs: [{ name: 'front' }] };
+      const listener = { name: 'https', port: gateway.ports.https, protocol: 'HTTPS', tls };
+      const second = k8s.gateway('shop/gw2', [{ ...listener, hostname: 'blog.test' }], {
+        tls: { frontend: { default: { validation } } },
+      });
+      for (const [hostname, expected] of [
+        ['shop.test', ['200', '200', '200']],
+        ['blog.test', ['200', 'refused', '200']],
+        ['shop.test', ['200', '200', '200']],
+      ] as const) {
+        await gateway.edit([
+          ...site(revocationList(root, bob), 'AllowValidOnly', 'absent'),
+          k8s.httpRoute('shop/shop', 'gw', [k8s.ruleTo('web')], { hostnames: [hostname] }),
+          k8s.configMap('shop/copy', { 'ca.crt': root.certificate }),
+          second,
+          k8s.httpRoute('shop/blog', 'gw2', [k8s.ruleTo('web')]),
+        ]);
+        expect(await visitAll('blog.test'), hostname).to.deep.equal(expected);
       }
     });
 
