@@ -44,9 +44,7 @@ export function resolveCachePolicy(
   const { targets, read, fault, isUnreadable } = policy.check ?? checkTricksterCachePolicy(policy);
   const unknown = findUnknownName(read.settings, names);
   const cause = fault ?? unknown;
-  // A provider keeps tenants apart, which a broader policy would not do.
-  const limitsSharing = policy.spec.provider !== undefined || mayLimitSharing(policy.spec);
-  const disablesCaching = cause !== undefined && (isUnreadable || limitsSharing);
+  const disablesCaching = cause !== undefined && (isUnreadable || limitsSharing(policy));
   const problem = disablesCaching ? suffixed(cause, '; caching is off for the targets') : cause;
   const id = `${metadata.namespace}/${metadata.name}`;
   const { purgeRequests } = read.settings;
@@ -61,12 +59,20 @@ export function resolveCachePolicy(
     ...(unknown && !disablesCaching && NO_SETTINGS),
     ...(problem && { refused: cachePolicyConditions.invalid(problem) }),
     disablesCaching,
-    resolvedRefs:
-      unknown === undefined
-        ? cachePolicyConditions.resolvedRefs()
-        : cachePolicyConditions.cacheNotFound(unknown),
+    resolvedRefs: resolvedRefsOf(unknown),
     ineffective: policy.unmatchedSelectors ?? [],
   };
+}
+
+/** A provider keeps tenants apart, which a broader policy would not do. */
+function limitsSharing({ spec }: TricksterCachePolicy): boolean {
+  return spec.provider !== undefined || mayLimitSharing(spec);
+}
+
+function resolvedRefsOf(unknownName: Message | undefined): Condition {
+  return unknownName === undefined
+    ? cachePolicyConditions.resolvedRefs()
+    : cachePolicyConditions.cacheNotFound(unknownName);
 }
 
 /** The oldest policy of a target applies, and an accepted one before all others. The list is sorted newest first. */
