@@ -1,6 +1,5 @@
 import type { CertificateNode } from '../graph/references/certificate-node.js';
 import type { ListenerNode, TerminationSpec } from '../graph/nodes/listener-node.js';
-import type { RevocationList } from '../../shared/formats/tls/revocation-list.js';
 import type { Certificate, ServerTls } from '../../shared/ir/tls.js';
 
 /** Two files of the maximum size. A worker checks the signature of every list. */
@@ -35,16 +34,23 @@ export function withAllRevocations(
       ? (tls.clientValidation.revocations ?? [])
       : [],
   );
-  const united = new Map<string, RevocationList>();
-  // The shortest first, so that a neighbor's many lists cannot displace a few.
-  for (const lists of files.sort((a, b) => a.length - b.length)) {
-    const added = lists.filter(({ digest }) => !united.has(digest));
-    if (united.size + added.length <= MAX_SHARED_LISTS)
-      for (const list of added) united.set(list.digest, list);
-  }
-  return united.size === 0
+  const revocations = uniteLists(files);
+  return revocations.length === 0
     ? termination
-    : { ...termination, clientValidation: { ...clientValidation, revocations: [...united.values()] } };
+    : { ...termination, clientValidation: { ...clientValidation, revocations } };
+}
+
+/** Files with few lists come first, so that a neighbor's many lists cannot displace them. */
+export function uniteLists<List extends { readonly digest: string }>(
+  files: readonly (readonly List[])[],
+): readonly List[] {
+  const united = new Map<string, List>();
+  for (const lists of files.toSorted((a, b) => a.length - b.length)) {
+    const added = lists.filter(({ digest }) => !united.has(digest));
+    if (united.size + added.length > MAX_SHARED_LISTS) continue;
+    for (const list of added) united.set(list.digest, list);
+  }
+  return [...united.values()];
 }
 
 export function toCertificate({ key, pair }: CertificateNode): Certificate | undefined {
