@@ -174,6 +174,14 @@ if (process.env['VERBOSE'] === '1')
 const failures = new Map<string, string[]>();
 let compared = 0;
 
+function rowOf(
+  { differs, differsOverNodeTls }: CertificateCase,
+  verifier: Verifier,
+  over: string,
+): string | undefined {
+  return { ...differs, ...(['handle', 'net'].includes(over) && differsOverNodeTls) }[verifier];
+}
+
 async function compareClients(over: string, connect: typeof connectAs, ingressPort: number): Promise<void> {
   for (const [at, one] of CLIENT_CASES.entries()) {
     compare(one, 'Gateway', over, await connect(one, ownPorts[at] ?? 0, `gateway-c${at}.test`));
@@ -185,7 +193,7 @@ async function compareClients(over: string, connect: typeof connectAs, ingressPo
 function compare(one: CertificateCase, verifier: Verifier, over: string, actual: string): void {
   const title = `${['proxy-ssl', 'BackendTLSPolicy'].includes(verifier) ? 'backend' : 'client'}: ${one.title}`;
   const ofNginx = expected.get(title);
-  const row = one.differs?.[verifier];
+  const row = rowOf(one, verifier, over);
   const isSameVerdict = (actual === REFUSED) === (ofNginx === REFUSED);
   // A Gateway without a policy sends no names, and a policy sends them in its own format.
   const isSame = verifier === 'Gateway' || verifier === 'caFrom' ? isSameVerdict : actual === ofNginx;

@@ -16,6 +16,8 @@ export interface CertificateCase {
   readonly name?: string;
   /** The verifiers whose verdict is not nginx's, each with the start of its row in the reference. */
   readonly differs?: Partial<Record<Verifier, string>>;
+  /** The same for the transports `handle` and `net` only. */
+  readonly differsOverNodeTls?: CertificateCase['differs'];
 }
 
 const lines = (...all: readonly string[]): string => all.join('\n');
@@ -33,6 +35,7 @@ const ANCHOR = 'An intermediate CA in `ca.crt`';
 const PINNED = "The peer's own certificate in `ca.crt`";
 const FAULTY_LIST = 'A CRL is expired';
 const DEPTH = 'Length of the chain';
+const UNORDERED = 'Intermediates in the wrong order';
 const COMMON_NAME = "The backend's name is only";
 const ADDRESS = 'An IP address as';
 
@@ -171,6 +174,7 @@ function chains(): readonly CertificateCase[] {
   const crossedTop = root({ like: top, by: other });
   const last = root({ by: top, extensions: LAST_CA });
   const below = under(last);
+  const unordered = { differsOverNodeTls: { caFrom: UNORDERED, Ingress: UNORDERED } };
   return [
     row('a peer of the CA', top, ann),
     row('a peer of another CA', other, ann),
@@ -179,7 +183,7 @@ function chains(): readonly CertificateCase[] {
     row('the root before the intermediate', top, [bob, top, mid]),
     row('a repeated certificate', top, [bob, bob, mid]),
     row('an unrelated certificate in the chain', top, [bob, other, mid]),
-    row('two intermediates in the wrong order', top, [cay, mid, low]),
+    row('two intermediates in the wrong order', top, [cay, mid, low], unordered),
     row('a missing intermediate', top, bob),
     row('the root and the intermediate are trusted', [top, mid], bob),
     row('only the intermediate is trusted', mid, bob, { differs: everywhere(ANCHOR) }),
@@ -200,7 +204,7 @@ function chains(): readonly CertificateCase[] {
     direct('expired', top, { days: PAST }),
     direct('not yet valid', top, { days: [1, 9] }),
     row('an expired intermediate', top, [bob, oldMid]),
-    row('an expired intermediate before its renewal', top, [bob, oldMid, mid]),
+    row('an expired intermediate before its renewal', top, [bob, oldMid, mid], unordered),
     row('an expired root', oldTop, ann),
     row('an expired root before its renewal', [oldTop, top], ann),
     row('an expired root above a trusted intermediate', [oldTop, mid], bob),
