@@ -20,15 +20,15 @@ export interface KubernetesObject {
   readonly apiVersion: string;
   readonly kind: string;
   readonly metadata: ObjectMeta;
-  /** Paths of fields that the API server accepts and this version cannot read. Absent when there are none. */
+  /** The paths of fields that the API server accepts and this version cannot read. It is absent if there are none. */
   readonly unsupportedFields?: readonly string[];
-  /** Of a traffic policy: paths of fields that its author set and an older CRD dropped. */
+  /** The paths of a traffic policy's fields that its author set and an older CRD dropped. */
   readonly prunedFields?: readonly string[];
-  /** Of a policy or filter that could be read only in part: its first invalid field. Its targets fail closed. */
+  /** The first invalid field of a policy or filter that could be read only in part. Its targets fail closed. */
   readonly invalidField?: string;
-  /** What is wrong with that field. Absent for a file, which reports it at its line. */
+  /** The reason why `invalidField` is invalid. It is absent for a file, whose problem is reported with its line. */
   readonly invalidReason?: string;
-  /** Of such a policy: its mistakes cannot concern TCP, TLS and UDP routes, which therefore stay open. */
+  /** The policy's invalid fields cannot affect TCP, TLS and UDP routes, so those routes are still served. */
   readonly failsOnlyHttp?: boolean;
 }
 

@@ -19,7 +19,7 @@ export type ParseResult<T> = { readonly object: T } | { readonly problems: reado
 export interface Parser<T> {
   readonly parse: (raw: unknown) => ParseResult<T>;
   readonly parseStrictly: (raw: unknown) => ParseResult<T>;
-  /** The values that the schema refuses, including its patterns and bounds. */
+  /** Returns the values that violate the schema, including its patterns and bounds. */
   readonly findRefused: (raw: unknown) => readonly FieldProblem[];
 }
 

@@ -26,7 +26,7 @@ export interface Libraries {
    * invalid or missing. If this function is absent, none is kept.
    */
   lastGoodCertificate?(secret: string): CertificatePair | undefined;
-  /** Whether this time, in ms since 1970, has passed. A running gateway translates again when it does. */
+  /** Whether a Unix time in milliseconds has passed. A running gateway translates again at that time. */
   hasExpired?(atMs: number): boolean;
   /** Whether `kubernetes.secret_namespaces` permits this Secret (`namespace/name`). Absent: all are read. */
   readonly isSecretRead?: ((secret: string) => boolean) | undefined;

@@ -36,7 +36,7 @@ export function servicePortOf(
   );
 }
 
-/** The name of a backend in ingress-nginx, which keeps one upstream for each name. */
+/** Returns the name of the upstream that ingress-nginx creates for a backend. */
 export function upstreamNameOf(namespace: string, { service }: IngressBackend): string {
   if (!service) return 'upstream-default-backend';
   return `${namespace}-${service.name}-${service.port.number ?? service.port.name ?? ''}`;

@@ -13,8 +13,8 @@ export function keyOfRef({ kind, namespace = '', name }: ObjectRef | ParentRefer
 }
 
 /**
- * The policies, targets and filters that this installation does not use. Another one may, with other Secrets and class
- * parameters, so they get no verdict from this one. A policy whose targets do not exist is a mistake for all.
+ * Returns the policies, targets and filters that this installation does not use. Another one may use them with other
+ * Secrets and class parameters, so this one reports no status for them. Every installation reports a missing target.
  */
 export function objectsOfOthers(graph: Graph, calledTargets: readonly string[]): ReadonlyMap<string, true> {
   const used = new Set([

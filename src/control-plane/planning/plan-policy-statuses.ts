@@ -55,7 +55,7 @@ interface TrafficRows extends ReachRows {
 interface InstallationRows {
   /** Has the key `others` if the cluster has further installations of this gateway. */
   readonly installations: true;
-  /** The objects that only those installations may use. */
+  /** Has the keys of the objects that this installation does not use. */
   readonly ofOthers: true;
 }
 

@@ -158,7 +158,7 @@ export class StatusPlanner {
           ]),
       ),
     };
-    // The commands check every object of their files.
+    // Commands such as `validate` report on every object in their files, even if another installation uses it.
     const isShared = graph.hasOtherInstallations && this.#settings.compilesAllFilters !== true;
     this.#ofOthers = reuseMap(
       this.#ofOthers,
@@ -235,7 +235,7 @@ export class StatusPlanner {
     }));
   }
 
-  /** A filter that this installation does not use gets no verdict. GitOps tools still wait for its `observedGeneration`. */
+  /** An unused filter gets no conditions, but it gets `observedGeneration`, because GitOps tools wait for that. */
   #planFilter(node: TricksterFilterNode, isShared: boolean): PlannedStatus {
     const { ref, generation, accepted } = node;
     const isUsed = !this.#ofOthers.has(keyOfRef(ref));

@@ -86,7 +86,7 @@ export function withdrawListeners(
   return { ...withdrawal, requires: { status: observed.status, absentGateway: parseNamespacedName(parent) } };
 }
 
-/** Whether this installation has a verdict neither to write nor to withdraw, and the filter has a current one of another. */
+/** Whether a filter's status is left alone: another installation wrote it, and this one has no conditions to write or remove. */
 export function leavesVerdict(
   observed: ObservedStatus,
   planned: PlannedStatus,
@@ -97,7 +97,7 @@ export function leavesVerdict(
   return !hasVerdict(planned) && !hasVerdict(previous) && yieldsTo(observed, planned);
 }
 
-/** A filter has one status for all installations that use it. Only a failure replaces another's success, so writes stop. */
+/** Whether another installation's status of a filter is kept. Only a failure replaces a success, so writers cannot alternate. */
 export function yieldsTo({ status: stored }: ObservedStatus, { status, generation }: PlannedStatus): boolean {
   if (status.shape !== 'filter' || !status.isShared) return false;
   const verdicts = listAt(stored, 'conditions').map((one) => textAt(one, 'status'));

@@ -2,7 +2,7 @@ import type { CertificateNode } from '../graph/references/certificate-node.js';
 import type { ListenerNode, TerminationSpec } from '../graph/nodes/listener-node.js';
 import type { Certificate, ServerTls } from '../../shared/ir/tls.js';
 
-/** Two files of the maximum size. A worker checks the signature of every list. */
+/** This limit allows two CRL files of the maximum size. It is needed because a worker checks the signature of every CRL. */
 const MAX_SHARED_LISTS = 2000;
 
 /** The TLS termination settings of a listener. Undefined for passthrough. */
@@ -22,7 +22,7 @@ export function toServerTls({
   };
 }
 
-/** Listeners that share a handshake and their CAs refuse what any of their CRLs revokes. Only a list that the CA has signed counts. */
+/** Listeners that share a TLS handshake and a CA bundle apply each other's CRLs. A CRL applies only if the CA signed it. */
 export function withAllRevocations(
   termination: TerminationSpec,
   listeners: readonly ListenerNode[],
@@ -40,7 +40,7 @@ export function withAllRevocations(
     : { ...termination, clientValidation: { ...clientValidation, revocations } };
 }
 
-/** Files with few lists come first, so that a neighbor's many lists cannot displace them. */
+/** Files with few CRLs are added first, so that another listener's large file cannot push them over the limit. */
 export function uniteLists<List extends { readonly digest: string }>(
   files: readonly (readonly List[])[],
 ): readonly List[] {

@@ -1,4 +1,4 @@
-/** Writes the recipe for assets with a route's own prefixes. A function that cannot write its part returns the reason. */
+/** Writes the manifests that cache a route's static files. A function that cannot write its part returns the reason instead. */
 import { stringify } from 'yaml';
 
 import type { HttpRoute, HttpRouteRule } from '../../control-plane/apis/gateway/http-route.js';
@@ -15,7 +15,7 @@ import { type AssetDirectory, TTL_MS } from './asset-prefixes.js';
 
 type Directories = readonly AssetDirectory[];
 type Manifest = KubernetesObject & { readonly spec: object };
-/** A new rule or Ingress. `source` is the rule or Ingress that it takes requests from. */
+/** A target is a new rule or Ingress. `source` is the existing one whose requests it takes over. */
 type Target = readonly [source: string, ref: { kind: string; name: string; sectionName?: string }];
 /** The rules of a route, and those of the other routes that compete with it for a host. */
 type HostRules = Record<'rules' | 'others', readonly HttpRule[]>;
@@ -33,7 +33,7 @@ const FIVE_MINUTES = { overrideTTL: '5m', statusTTLs: {}, maxTTL: '5m' };
 const UNREPEATABLE = /\/(?:rewrite-target|server-snippet|server-alias)$/;
 const WITH_HEADER_VALUES = /^request(?:Headers|Rewriter)$|-snippet$|request-headers$/;
 
-/** `served` is `proxy` for that command, whose objects are made from flags. */
+/** `served` is `'proxy'` under the `proxy` command, which gets flags as advice instead of manifests. */
 export function adviseAssets(
   id: string,
   found: Directories,

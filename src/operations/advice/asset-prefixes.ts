@@ -1,10 +1,10 @@
-/** Finds the directories that hold only static files which every client gets. */
+/** Finds the directories that hold only static files which are the same for every client. */
 import { mergeSamples, type PathSample } from '../../shared/ir/asset-recipe.js';
 import { hashText } from '../../shared/util/hash.js';
 
 const MAX_FILES = 20_000;
 const OTHER_SLOTS = 2 ** 22;
-/** The lifetime of the recipe. */
+/** The suggested cache policy keeps assets for this long. */
 export const TTL_MS = 5 * 60_000;
 /** Paths come from clients. Only plain ones go into a manifest or a command line. */
 const PLAIN_PATH = /^(?:\/(?!\.+(?:\/|$))[\w.~@-]+)+$/;
@@ -21,24 +21,24 @@ export interface AssetDirectory {
   readonly whyNot: string | undefined;
 }
 
-/** The paths of one observation, in fixed memory. */
+/** Holds the paths that were sampled during one observation, in a fixed amount of memory. */
 export class AssetStore {
   readonly #files = new Map<string, PathSample>();
-  /** Marks the directories with other responses than static files, by hash. A collision can only withhold a directory. */
+  /** Marks, by hash, the directories that also serve dynamic responses. A collision can only suppress a suggestion. */
   readonly #others = new Uint8Array(OTHER_SLOTS);
 
   /** `routeOf` gives the object that a route's key belongs to. */
   add(samples: ReadonlyMap<string, PathSample>, routeOf: (key: string) => string): void {
     for (const [key, sample] of samples) {
       const [known, route] = [this.#files.get(key), routeOf(sample.route)];
-      // A file that does not fit cannot be compared.
+      // A file beyond `MAX_FILES` cannot be compared between clients, so it is treated as a dynamic response.
       if (sample.kind !== 'other' && (known || this.#files.size < MAX_FILES))
         this.#files.set(key, mergeSamples(known, { ...sample, route }));
       else for (const slot of slotsOf(route, sample.path)) this.#others[slot] = 1;
     }
   }
 
-  /** The directories of a route that have static files, from the top down to those that are suggested. */
+  /** Returns a route's directories with static files. The search descends until a directory is safe to suggest. */
   directoriesOf(route: string, observedMs: number): readonly AssetDirectory[] {
     const fetches = Math.ceil(observedMs / TTL_MS);
     const whyOthers = this.#files.size < MAX_FILES ? HAS_OTHERS : IS_FULL;
@@ -60,7 +60,7 @@ export class AssetStore {
     };
     const ofRoute = [...this.#files.values()].filter((file) => file.route === route);
     const found = [...Map.groupBy(ofRoute, ({ host, path }) => host + path).values()].flatMap((samples) => {
-      // A 404 is a denial if another request got the file. Otherwise it is left out.
+      // A 404 means that access was denied if another request got the file. A path that only had 404s is left out.
       const { client, problem, urlToCheck } = samples
         .map((one): PathSample => ({ ...one, digest: 0 }))
         .reduce(mergeSamples);
@@ -73,7 +73,7 @@ export class AssetStore {
 const isImage = ({ kind }: PathSample): boolean => kind === 'image';
 const byRequests = (a: PathSample, b: PathSample): number => b.requests - a.requests;
 
-/** A slot for each prefix that matches the path, the path itself last. */
+/** Returns the hash slot of each prefix of the path. The last one is the slot of the whole path. */
 function slotsOf(route: string, path: string): readonly number[] {
   let hash = hashText(route);
   const segments = path.split('/').filter(Boolean);
@@ -87,7 +87,7 @@ function whyNoSaving(files: readonly PathSample[]): string {
 }
 
 function riskOf(files: readonly PathSample[]): string | undefined {
-  // The backend still learns the user of a login at the gateway, so a personal file would be stored for all users.
+  // The backend knows a user who logged in at the gateway, so a file that only one user got may be personal.
   const unsafe = files.find(({ problem, isIdentified, client }) => problem ?? (isIdentified && client !== 0));
   if (unsafe) return `${unsafe.path} ${unsafe.problem ?? 'went to only one user'}`;
   for (const [directory, some] of Map.groupBy(files, ({ path }) => path.slice(0, path.lastIndexOf('/'))))

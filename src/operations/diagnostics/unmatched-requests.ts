@@ -63,7 +63,7 @@ export function problemsOfHost(
   ];
 }
 
-/** The listeners that are written for a URL and are not served, with the errors of their Gateways and classes. */
+/** Finds the listeners that match a URL but are not served, and the errors of their Gateways and classes. */
 export function refusedListeners(
   url: URL,
   { cluster, statuses }: PlannedObjects,

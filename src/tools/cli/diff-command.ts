@@ -52,7 +52,7 @@ export function diffCommand(oldPath: string, newPath: string, options: DiffOptio
   return diffClusters(sides, loadOptions(options.config).options, options);
 }
 
-/** A certificate that a listener already uses, and that neither input has, is taken to be in the cluster. */
+/** A certificate is assumed to exist in the cluster if a listener used it before the change and neither input has it. */
 function assumingCertificates(
   before: ClusterSnapshot,
   after: ClusterSnapshot,

@@ -1,4 +1,4 @@
-/** The lines of `migrate --report` about what watches ingress-nginx, and would lose its data. */
+/** Finds the alerts, autoscalers and canaries that would lose the metrics of ingress-nginx, for `migrate --report`. */
 import type { Options } from '../../options/options.js';
 import { isRecord, recordsOf } from '../../shared/util/is-record.js';
 import { printable } from './terminal-text.js';
@@ -84,7 +84,7 @@ function metricsOf(object: Json, byLabel: ReadonlyMap<string, Json>): readonly s
   const text = JSON.stringify(spec).replace(/\\./g, ' ');
   const own = Array.from(text.matchAll(METRIC), ([, name = '']) => name);
   if (object['kind'] !== 'Canary') return own;
-  // Without a provider of its own, a Canary has that of Flagger's command line.
+  // A Canary without a provider uses Flagger's default, which is assumed to be nginx if the Canary has an `ingressRef`.
   const isOfNginx = (spec['provider'] ?? (spec['ingressRef'] === undefined ? '' : 'nginx')) === 'nginx';
   const checks = recordsOf(recordOf(spec['analysis'])['metrics']).flatMap(({ templateRef, query }) => {
     if (!isRecord(templateRef)) return isOfNginx && query === undefined ? 'requests' : [];

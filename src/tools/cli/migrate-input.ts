@@ -73,7 +73,7 @@ function ingressDocuments({ objects }: DocumentReading, text: string): DocumentR
     .flatMap((raw) => (raw['kind'] === 'Ingress' ? { ...namesOf(raw), kind: 'Ingress', line: 1, raw } : []));
 }
 
-/** Traefik's own settings, what may change them, the issuers whose challenges it may serve, and the users of metrics. */
+/** Whether the conversion reads a foreign object, such as Traefik's workload, a patch for it, an issuer or an alert rule. */
 function isNeeded(raw: RawObject): boolean {
   const apiVersion = String(raw['apiVersion']);
   return (

@@ -1,6 +1,6 @@
 /**
- * `migrate` without `--gateways`, for the Ingresses that a Traefik may serve. If Traefik's settings apply to one, that
- * Traefik is converted as with `--gateways`, because its entry points and priorities span all of its routers.
+ * Converts the Ingresses that Traefik may serve when `migrate` runs without `--gateways`. If a Traefik's settings apply to
+ * one of them, all of its routers are converted as with `--gateways`, because they share entry points and priorities.
  */
 
 import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
@@ -35,7 +35,7 @@ export interface TraefikIngresses {
   readonly sources: readonly SourceObject[];
   /** The conversion of each Traefik whose settings apply. It has no `migration` if the input prevents it. */
   readonly routers?: ConvertedGateways;
-  /** The Ingresses that only `routers` converts, with the findings by which `--check` counts them. */
+  /** The Ingresses that only `routers` converts. Each has a finding that tells `--check` how to count it. */
   readonly moved?: readonly MigratedIngress[];
   /** Returns the report's lines for the Ingresses that are converted without Traefik's settings. */
   readonly describeUnapplied: () => string;
@@ -69,7 +69,7 @@ export async function readTraefik(
         flags,
       ) + describeLostDefaults('Traefik'),
   };
-  // The table of `--report` is about the Ingresses as they are.
+  // `--report` describes how the gateway would serve the unconverted Ingresses, so it needs no routers.
   if (flags.report === true) return read;
   const keys = new Set(candidates.map(({ ingress }) => keyOf(ingress)));
   const routers = convertGateways(state, loaded, { ...flags, copyClass: flags.gatewayClass }, keys);

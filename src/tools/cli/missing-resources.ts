@@ -45,7 +45,7 @@ export function addMissingParents(cluster: ClusterSnapshot, controllerName: stri
   return { ...cluster, Gateway: gateways, GatewayClass: classes, ConfigMap: configMaps };
 }
 
-/** Repositories rarely hold the Secrets of HTTPS listeners. The certificate differs in each run, so `translate` omits this. */
+/** Generates the missing Secrets of HTTPS listeners. `translate` does not use it, because its output must be reproducible. */
 export function addMissingCertificates(cluster: ClusterSnapshot): ClusterSnapshot {
   const secrets = new Map(cluster.Secret);
   for (const { metadata, spec } of [...cluster.Gateway.values(), ...cluster.ListenerSet.values()])

@@ -371,7 +371,7 @@ function addOperatorCommands(program: Command, exit: Exit): void {
       return true;
     },
   });
-  // TRICKSTER_SOURCE does not apply: where it is set, a gateway runs and knows more.
+  // `--source` ignores TRICKSTER_SOURCE, because that variable is set where a gateway runs, and a running gateway knows more.
   program.commands
     .find((command) => command.name() === 'explain')
     ?.option('--source <path>', `read manifests instead: ${PATHS}; can be repeated`, collect)

@@ -27,7 +27,7 @@ export interface Comparison {
   readonly doubt: 'rate-limit' | 'failures' | undefined;
   /** The first response of the old address. */
   readonly old: Observation | undefined;
-  /** No body came twice, so the bodies could not be compared as a whole. */
+  /** Every response had a different body, so the bodies could not be compared as a whole. */
   readonly hasVaryingBody: boolean;
 }
 
@@ -48,7 +48,7 @@ const TURNS = ['old', 'new', 'new', 'old', 'old', 'new', 'old', 'new', 'old', 'n
  */
 const INTERMITTENT = { failures: 8, news: 32, olds: 24 } as const;
 
-/** If the new address refuses only some requests, a canary may serve the others. The old address gets this many to show it. */
+/** The old address gets this many requests if the new one allows only some, because a canary may allow them on both. */
 const CANARY_SAMPLES = 100;
 
 /** The responses of both addresses to one request. */

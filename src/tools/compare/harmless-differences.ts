@@ -14,7 +14,7 @@ export function withoutHarmlessDifferences(results: readonly Comparison[]): read
   });
 }
 
-/** A redirect to a page that does not exist, or is forbidden, is as good as that 404 or 403. */
+/** A redirect to a missing or forbidden page is equivalent to responding with that 404 or 403 directly. */
 function redirectsToRefusal(
   url: URL,
   { before, after }: Difference,

@@ -192,7 +192,7 @@ function bodyFields(
   };
 }
 
-/** Each value is a field of its own, so that a timestamp hides no other value. Echoed request headers name the proxy. */
+/** Each JSON value is compared separately, so that a timestamp hides no other change. Echoed request headers are skipped. */
 function jsonFields(body: string): Observation['fields'] {
   const values: [string, unknown][] = [];
   try {

@@ -22,7 +22,7 @@ export interface NamespacedObject extends KubernetesObject {
 /** An object of another implementation. Its spec is unchecked. */
 export interface SourceObject extends NamespacedObject {
   readonly spec: Fields;
-  /** Its document states none, so it may be applied to another than `default`. */
+  /** The manifest has no namespace, so it may be applied to a namespace other than `default`. */
   readonly lacksNamespace?: boolean;
 }
 
@@ -78,7 +78,7 @@ export class Workspace {
   readonly findings = new Map<string, ConversionFinding>();
   /** The foreign objects that a converter has read. */
   readonly used = new Set<string>();
-  /** What the input lacks of Traefik's own settings, and how to add it. */
+  /** Each message names settings of Traefik that are missing from the input, and says how to add them. */
   readonly unread = new Set<string>();
   /** Whether some routes are converted without the settings of their Traefik. */
   assumesEntryPoints = false;
@@ -106,7 +106,7 @@ export class Workspace {
     return new Workspace(this.cluster, this.sources, this.settings);
   }
 
-  /** Returns a trial whose names stay taken here, so later objects are named as if its output were kept. */
+  /** Returns a workspace whose output is discarded, but whose object names stay reserved in this one. */
   discarded(): Workspace {
     const trial = this.trial();
     trial.#takenNames = this.#takenNames;
@@ -207,7 +207,7 @@ export class Conversion {
   /** The objects that could not be converted, and without which the rule must not be served. */
   readonly blockers = new Set<KubernetesObject>();
   requestTimeout: string | undefined;
-  /** For a listener, the entry point of Traefik whose Middlewares it has. */
+  /** The Traefik entry point whose Middlewares apply, if the target is a listener. */
   entryPoint: string | undefined;
   readonly workspace: Workspace;
   readonly target: Target;

@@ -90,7 +90,7 @@ export function withForeignClasses(cluster: ClusterSnapshot): ClusterSnapshot {
   });
 }
 
-/** Whether a source is an IngressRoute, or its class has Traefik's controller. That of a missing IngressClass is guessed. */
+/** Whether `source` is an IngressRoute, or an Ingress of a Traefik class. The controller of a missing class is guessed. */
 export function pointsToTraefik(source: KubernetesObject, name: string, cluster: ClusterSnapshot): boolean {
   const ingress = source.kind === 'Ingress' && cluster.Ingress.get(keyOf(source));
   if (!ingress) return true;
@@ -160,8 +160,8 @@ export function assessAnnotations(
 }
 
 /**
- * Returns the annotations of Traefik that `pattern` matches as `name=value`, by their names in lower case and without the
- * prefix. Reports the others, except `serviceKeys` on Services, and closes `conversion` if one may restrict access.
+ * Returns the Traefik annotations whose `name=value` matches `pattern`, keyed by lowercase name without the prefix. The
+ * others are reported, except `serviceKeys` on Services. One that may restrict access closes `conversion`.
  */
 export function takeAnnotations(
   ingress: Ingress,

@@ -47,7 +47,7 @@ export interface GatewayMigration {
   readonly findings: readonly ConversionFinding[];
   /** Generated objects that the API server would reject. */
   readonly problems: readonly string[];
-  /** What the input lacks of Traefik's own settings. */
+  /** Each message names settings of Traefik that are missing from the input. */
   readonly unread: readonly string[];
   readonly assumesEntryPoints: boolean;
   readonly gateways: number;
@@ -67,8 +67,8 @@ type RouteEnvironment = Omit<RuleEnvironment, 'listener'> & {
 const LAST: readonly string[] = ['Gateway', 'ListenerSet', ...ROUTE_KINDS];
 
 /**
- * With `ingressKeys`, the result has only the Ingresses and IngressRoutes of each Traefik whose settings apply to one of
- * those Ingresses. Its objects have the same names as without, so that the output of both can be applied.
+ * `ingressKeys` limits the result to the routers of each Traefik whose settings apply to one of those Ingresses. The
+ * generated objects have the same names as in a full conversion, so that both outputs can be applied to one cluster.
  */
 export function migrateGateways(
   cluster: ClusterSnapshot,
@@ -126,7 +126,7 @@ export function migrateGateways(
   };
 }
 
-/** No route names the Middleware of an entry point, so its finding says where it applies and how much it closes. */
+/** Adds to a Middleware's finding which entry points apply it, and how many routes it closes. No route refers to it. */
 function withEntryPoints(finding: ConversionFinding, { closedByEntryPoints }: Workspace): ConversionFinding {
   const closed = finding.isClosed
     ? closedByEntryPoints.filter(({ middleware }) => middleware === finding.object)
@@ -160,7 +160,7 @@ function reportLostPolicies(workspace: Workspace): void {
   }
 }
 
-/** What depends on Traefik, or restricts its Ingresses, although no Ingress says so. */
+/** Finds the issuers that depend on Traefik and the restrictions of its Services, which no Ingress shows. */
 export function findBesideIngresses(
   cluster: ClusterSnapshot,
   settings: ConversionSettings,

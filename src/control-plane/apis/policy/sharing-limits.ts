@@ -1,6 +1,6 @@
 import { isRecord } from '../../../shared/util/is-record.js';
 
-/** Without these settings of a cache policy, no response is shared more widely. */
+/** These fields of a cache policy do not affect which clients share a cached response. */
 const HARMLESS_FIELDS = new Set(
   `targetRefs targetSelectors cacheName negativeCacheName invalidation provider resultHeader timeout healthMode
   loadBalancing loadBalancingKey sticky stickyKey stickyTTL stickyIdle`
@@ -8,7 +8,7 @@ const HARMLESS_FIELDS = new Set(
     .split(/\s+/),
 );
 
-/** Whether ignoring an invalid cache policy may let another one share responses that this one keeps private. */
+/** Whether a cache policy may keep responses private. If so, ignoring it could let another policy share them. */
 export function mayLimitSharing(spec: object): boolean {
   return Object.entries(spec).some(([field, value]: readonly [string, unknown]) => {
     if (field === 'handler') return String(value).toLowerCase() !== 'proxycache';

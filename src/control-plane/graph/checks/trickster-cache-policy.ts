@@ -11,7 +11,7 @@ import type { PolicyCheck } from './checked.js';
 
 export interface TricksterCacheCheck extends PolicyCheck {
   readonly targets: readonly PolicyTarget[];
-  /** Empty when a setting or a target is invalid. */
+  /** The parsed settings are empty if a setting or a target is invalid. */
   readonly read: ReadSettings & { readonly backends: BackendSettings };
   /** The policy has a field, value or target that this version's CRD refuses. */
   readonly isUnreadable: boolean;
@@ -19,7 +19,7 @@ export interface TricksterCacheCheck extends PolicyCheck {
 
 export const NO_SETTINGS = { settings: {}, forwarding: {}, cachingFields: [], backends: {} };
 
-/** The readable part of a later version's policy still applies, so that its targets keep their headers and timeouts. */
+/** A policy written for a later version keeps its readable settings, so that its targets keep their headers and timeouts. */
 export function checkTricksterCachePolicy(policy: TricksterCachePolicy): TricksterCacheCheck {
   const targets = policyTargetsOf(policy, CACHE_POLICY_TARGETS);
   const parsed = parseCacheSettings(policy.spec);

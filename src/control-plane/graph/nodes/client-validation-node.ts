@@ -5,6 +5,6 @@ export interface ClientValidationNode {
   readonly mode: 'require' | 'insecure-fallback';
   /** PEM. */
   readonly caBundle: string;
-  /** The lists that revoke at least one certificate. */
+  /** The certificate revocation lists (CRLs) that revoke at least one certificate. */
   readonly revocations?: readonly RevocationList[];
 }

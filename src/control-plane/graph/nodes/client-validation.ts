@@ -117,7 +117,7 @@ export function resolveClientValidation(
   return { ...resolvedRefs, ...warning, clientValidation };
 }
 
-/** The `ca.crl` beside each usable `ca.crt`. A faulty one locks nobody out, and what it revokes stays revoked. */
+/** Reads the `ca.crl` beside each usable `ca.crt`. A faulty CRL causes a warning, and rejects only the certificates it lists. */
 function resolveRevocations(
   { caCertificateRefs, field }: ClientCertificateRequirement,
   bundles: readonly (string | Condition)[],

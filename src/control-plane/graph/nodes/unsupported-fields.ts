@@ -44,7 +44,7 @@ export function ignoredFieldsOf({ unsupportedFields = [] }: KubernetesObject): W
   return ignored.length > 0 ? { ignoredFields: ignored } : {};
 }
 
-/** For objects in which any field may restrict behaviour: why this version cannot read all of it. */
+/** Returns why this version cannot read all of an object. It is used for kinds in which any field may restrict access. */
 export function describeUnreadable(object: KubernetesObject): Message | undefined {
   const { invalidField, invalidReason, unsupportedFields = [] } = object;
   if (invalidField === undefined)

@@ -43,7 +43,7 @@ export function readTlsOptions(
   return {
     ...parameters,
     ...(unverified === 'true' && { isUnverified: true }),
-    // Only the annotations of ingress-nginx imply a policy.
+    // An implied policy always comes from the annotations of ingress-nginx, which also accepts the common name.
     ...(isImplied(metadata) && unverified !== 'true' && { matchesCommonName: true }),
     ...(httpsOnly === 'true' && { isForHttpsOnly: true }),
     ...(name !== undefined && readCertificate(metadata.namespace, name, scope)),

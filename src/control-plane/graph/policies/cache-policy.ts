@@ -64,7 +64,7 @@ export function resolveCachePolicy(
   };
 }
 
-/** A provider keeps tenants apart, which a broader policy would not do. */
+/** A time series provider caches each tenant separately, which a less specific policy would not do. */
 function limitsSharing({ spec }: TricksterCachePolicy): boolean {
   return spec.provider !== undefined || mayLimitSharing(spec);
 }
@@ -75,7 +75,7 @@ function resolvedRefsOf(unknownName: Message | undefined): Condition {
     : cachePolicyConditions.cacheNotFound(unknownName);
 }
 
-/** The oldest policy of a target applies, and an accepted one before all others. The list is sorted newest first. */
+/** Returns the oldest accepted policy of a target, or else the oldest refused one. `nodes` are sorted newest first. */
 export function winnerOf(nodes: readonly CachePolicyNode[] | undefined): CachePolicyNode | undefined {
   return nodes?.findLast(({ refused }) => !refused) ?? nodes?.at(-1);
 }

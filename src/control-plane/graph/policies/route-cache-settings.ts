@@ -56,7 +56,7 @@ export function routeCacheSettings(
   const winners = new Winners(policies, isGrpc);
   const base = isGrpc ? {} : settingsOfClass(parameters);
   const series = seriesParametersOf(parameters);
-  // Only a later version's policy can target listeners. It has no settings here, and disables caching.
+  // Only a policy written for a later version can target a listener. Such a policy only disables caching.
   const listeners = route.parents.flatMap(({ attached }) =>
     attached.flatMap(({ listener }) => (listener.gateway === gateway ? listenerKeysOf(listener) : [])),
   );

@@ -123,8 +123,8 @@ const hidesHeader = ({ name }: Directive): boolean =>
   name === 'proxy_hide_header' || name === 'grpc_hide_header';
 
 /**
- * A location with a `proxy_hide_header` inherits none from its server. The headers that ingress-nginx hides everywhere
- * must not have that effect, so they are cleared instead, before any directive can set them.
+ * In nginx, a location with any `proxy_hide_header` inherits none from its server. The headers that ingress-nginx hides by
+ * default must not stop that inheritance, so they become `more_clear_headers` at the start of the location.
  */
 function locationDirectives(
   parts: readonly SnippetPart[],

@@ -9,8 +9,8 @@ import type { Decoded } from './object-store.js';
 import { withMissingFields } from './pruned-fields.js';
 
 /**
- * Decodes an object from the API server. The server has validated it, but maybe with the CRD of a later version. A policy
- * or filter with a value that this version's CRD refuses is read in part, because dropping it would open its targets.
+ * Decodes an object that the API server has validated, possibly with the CRD of a later version. A policy or filter with a
+ * value that this version rejects is read in part, because dropping it would leave its targets unprotected.
  */
 export function decodeObject<K extends Kind>(kind: K, raw: unknown): Decoded<ObjectsByKind[K]> {
   const found = kind.startsWith('Trickster') ? DEFINITIONS[kind].parser.findRefused(raw) : [];
@@ -22,15 +22,15 @@ export function decodeObject<K extends Kind>(kind: K, raw: unknown): Decoded<Obj
   const object = kind === 'TricksterTrafficPolicy' ? withMissingFields(parsed.object, raw) : parsed.object;
   if (!first) return { object };
   const { unsupportedFields: unknown = [] }: KubernetesObject = object;
-  // The paths decide whether TCP, TLS and UDP close too.
+  // These field paths decide whether TCP, TLS and UDP routes fail closed too.
   const unsupportedFields = [...refused.map(({ path }) => path), ...unknown];
   const invalid = { invalidField: first.path, invalidReason: first.message, failsOnlyHttp: true };
   return { object: { ...object, ...invalid, unsupportedFields } };
 }
 
 /**
- * Omits each field of `spec` that has a refused value, but keeps every target that can be read. An unreadable selector
- * selects its whole kind, and an unreadable section its whole object.
+ * Omits each field of `spec` that has an invalid value, but keeps every readable target. An invalid selector then selects
+ * all objects of its kind, and a reference with an invalid section targets the whole object.
  */
 function readablePart(raw: unknown, refused: readonly FieldProblem[]): unknown {
   if (!isRecord(raw) || !isRecord(raw['spec'])) return raw;
@@ -47,7 +47,7 @@ function readablePart(raw: unknown, refused: readonly FieldProblem[]): unknown {
     if (isRefused(`${path}.kind`)) return [];
     return [isRefused(path) ? { kind: textAt(selector, 'kind') } : selector];
   });
-  // Without a target, no status could report the object. It stays unreadable as a whole.
+  // A policy without targets has no status that could report the problem, so the whole object is rejected.
   const hasTargets = refs.length + selectors.length > 0;
   if (!hasTargets && ['spec.targetRefs', 'spec.targetSelectors'].some(isRefused)) return raw;
   return {

@@ -34,7 +34,7 @@ export interface RouteAdvice {
   readonly assets?: AssetAdvice | undefined;
 }
 
-/** The recipe for assets with the route's own prefixes. It has `manifests`, `flags` or `whyNot`, unless no prefix was found. */
+/** The advice on caching a route's static files. It has `manifests`, `flags` or `whyNot`, unless no prefix was found. */
 export interface AssetAdvice {
   readonly prefixes: readonly { prefix: string; savedRequests: number; files: readonly string[] }[];
   /** Directories with static files that are not suggested, each with the reason. */
@@ -47,7 +47,7 @@ export interface AssetAdvice {
   readonly whyNot?: string;
 }
 
-/** The advice on assets without its manifests, as titles with their lines. */
+/** Returns the advice on assets as sections with a title and lines. The manifests are not included. */
 export function assetSections({ assets, requests }: RouteAdvice): [string, readonly string[]][] {
   const { prefixes = [], withheld = [], confirm = [], flags, whyNot } = assets ?? {};
   const savings = prefixes.map(

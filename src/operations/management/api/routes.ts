@@ -112,7 +112,7 @@ export interface EndpointView {
 export interface Explanation {
   /** Why the request reaches no listener. */
   readonly problem?: string;
-  /** Of the objects that were meant to receive such a request. */
+  /** The problems of the objects that should have received the request. */
   readonly problems?: readonly Problem[];
   readonly answers?: readonly ExplainedResponse[];
 }
@@ -123,7 +123,7 @@ export interface ExplainedResponse {
   readonly entrances: readonly ListenerView[];
   readonly routeId?: string;
   readonly rule?: RuleView | undefined;
-  /** Of the route and its policies. */
+  /** The problems of the route and its policies. */
   readonly problems?: readonly Problem[];
   /** In the order of `rule.backends`. */
   readonly backends?: readonly {

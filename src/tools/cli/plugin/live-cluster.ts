@@ -134,7 +134,7 @@ async function confirmPruning(
   return new Map([...policies].map(([key, policy]) => [key, withOnlyPruned(policy, crd)]));
 }
 
-/** The gateway skips an object that it cannot decode, too. `validate --cluster` names those of our kinds. */
+/** Skips the objects that cannot be decoded, as the gateway does. `validate --cluster` reports those of Trickster's kinds. */
 function decodeAll<K extends Kind>(
   kind: K,
   items: readonly unknown[],

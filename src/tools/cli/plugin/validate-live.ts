@@ -345,7 +345,7 @@ function newFaults(
   );
 }
 
-/** The objects of our kinds that this version cannot read, even if the installed version cannot either. */
+/** Reports the objects of Trickster's kinds that this version cannot read, even if the installed version cannot either. */
 function unreadableObjects(
   live: LiveCluster,
   watched: ClusterSnapshot,

@@ -112,7 +112,7 @@ function routersOfIngress(ingress: Ingress, cluster: ClusterSnapshot): readonly 
   );
 }
 
-/** A pattern counts as every path, and a rule without Middlewares as open. */
+/** A regular expression is assumed to match every path, and a rule without Middlewares to be unrestricted. */
 function routersOfHttpRoute(route: HttpRoute, workspace: Workspace): readonly OtherRouter[] {
   const { metadata, spec } = route;
   const listenerHosts = (spec.parentRefs ?? []).flatMap(({ namespace = metadata.namespace, name }) => {

@@ -94,7 +94,7 @@ function readHash(annotations: AnnotationReader, isConverting: boolean): Balanci
   if (text === undefined) return undefined;
   const variables = variablesIn(text.replace(ROUTE_VARIABLE, ''));
   const keys = variables.flatMap((variable) => hashKeyOf(variable, variables.length) ?? []);
-  // Without `$scheme`, requests that agree on the whole key still share a pod, and keys spread as widely.
+  // `$scheme` can be ignored: requests with equal keys still reach the same pod, and the distribution stays even.
   const ignored = variables.filter(
     (variable) => variable !== 'scheme' && hashKeyOf(variable, 1) === undefined,
   );
@@ -108,13 +108,13 @@ function readHash(annotations: AnnotationReader, isConverting: boolean): Balanci
   return { algorithm: 'hrw', key, ...(isSubset && { subsetSize }) };
 }
 
-/** Beside other variables, `$uri` must leave out the query, or the parameters that they do not name would count too. */
+/** `$uri` hashes only the path if the key has other variables. Otherwise every query parameter would affect the hash. */
 function hashKeyOf(variable: string, variables: number): string | undefined {
   if (variable === 'uri' && variables > 1) return 'path';
   return /^(request_)?uri$/.test(variable) ? 'uri' : requestKeyOf(variable);
 }
 
-/** Only an implied policy can have several keys. Requests that agree on all of them also agree on one. */
+/** A printed policy can have only one hash key. Requests that have all keys in common still reach the same pod. */
 function singleKeyOf(keys: readonly string[], annotations: AnnotationReader): string {
   const key = (keys.find((one) => one !== 'host') ?? 'host').replace(/^path$/, 'uri');
   annotations.unsupported(

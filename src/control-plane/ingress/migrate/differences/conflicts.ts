@@ -96,8 +96,8 @@ export function serviceConflicts(members: readonly ClaimedIngress[]): readonly D
 }
 
 /**
- * ingress-nginx makes a Service port either a canary or an ordinary backend, as its oldest Ingress says. `members` are in
- * that order, and include the canaries.
+ * ingress-nginx treats a Service port as either a canary or an ordinary backend, and the oldest Ingress that uses it
+ * decides which. `members` are sorted oldest first, and include the canaries.
  */
 export function canaryConflicts(members: readonly ClaimedIngress[]): readonly Difference[] {
   const uses = members.flatMap((member) =>

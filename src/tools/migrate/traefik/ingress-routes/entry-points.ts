@@ -1,4 +1,4 @@
-/** Decides which entry points get a listener, and what their settings make of its routers. */
+/** Decides which entry points get a listener, and applies their TLS and redirect settings to the routers. */
 
 import type { MatchCondition } from '../../../../shared/formats/http/traefik-match.js';
 import { Conversion, type NamespacedObject, type Workspace } from '../../conversion.js';
@@ -60,7 +60,7 @@ export function entryPointsOf(
   });
 }
 
-/** Whether a router would escape a restriction on an entry point that is only assumed. */
+/** Whether any entry point has a restriction, which a router on an assumed entry point would bypass. */
 function hasRestrictions(traefik?: Installation): boolean {
   const restriction = /^entryPoints\.[^.]+\.(?:asDefault|http\.(?:middlewares|tls\.options))$/i;
   return traefik?.settings.names.some((name) => restriction.test(name)) ?? false;
@@ -72,7 +72,7 @@ export function isOn({ entryPoints }: Pick<Router, 'entryPoints'>, { name, isDef
 
 /** Returns the scheme that clients expect from the name or port. Traefik serves both on one port, and a listener only one. */
 export function usualSchemeOf({ name, port, declared }: EntryPoint): 'http' | 'https' | undefined {
-  // A load balancer that terminates TLS leads from port 443 to this entry point.
+  // `web` is plain HTTP even on port 443, because a load balancer may terminate TLS in front of it.
   if (name === 'web' && declared) return 'http';
   if (name === 'websecure' || port === USUAL_PORTS.get('websecure')) return 'https';
   return name === 'web' || port === USUAL_PORTS.get('web') ? 'http' : undefined;
@@ -83,7 +83,7 @@ export function givesTls(entryPoint: EntryPoint): boolean {
   return entryPoint.declared?.hasTls ?? usualSchemeOf(entryPoint) === 'https';
 }
 
-/** Gives an HTTP router without `tls` that of its entry point. */
+/** Applies the TLS settings of an entry point to an HTTP router that has none. */
 export function withTlsOf(router: Router, entryPoint: EntryPoint): Router {
   const { declared } = entryPoint;
   if (router.tls || !isHttp(router) || !givesTls(entryPoint)) return router;

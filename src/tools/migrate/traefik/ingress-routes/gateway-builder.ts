@@ -179,7 +179,7 @@ export class GatewayBuilder {
     const secured = routers.map((router) => {
       this.#handled.add(router);
       const secure = withTlsOf(router, entryPoint);
-      // What closes a router on this listener must leave it open on the others.
+      // The conversion is copied, so that closing the router on this listener does not close it on the others.
       const copy = { ...secure, conversion: secure.conversion.fork(blockers) };
       if (!copy.tls)
         copy.conversion.close(

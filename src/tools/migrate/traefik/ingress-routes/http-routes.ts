@@ -1,4 +1,4 @@
-/** Packs the rules of one Ingress or IngressRoute into HTTPRoutes. Their order is in their matches, so they may be split freely. */
+/** Packs the rules of one Ingress or IngressRoute into HTTPRoutes. The matches decide precedence, so any split is safe. */
 
 import { GATEWAY_GROUP } from '../../../../control-plane/apis/groups.js';
 import { chunksOf } from '../../../../shared/util/collections/collections.js';

@@ -49,7 +49,7 @@ export function convertHttpRouters(routers: readonly Router[], listener: RuleLis
       withListRefusals(reachable(all, hostname), convert).flatMap((one) => withSegmentPrefix(one, convert)),
     );
     const { matches, misordered } = inOrder(entries);
-    // As a pattern, a prefix of segments would only repeat the next entry.
+    // A `PathPrefix` entry that became a pattern is dropped, because it would duplicate the next entry.
     const placed = [...matches].filter(
       ([entry, match]) => entry.isSegmentPrefix !== true || match === entry.match,
     );
@@ -254,7 +254,7 @@ function withFallback(entries: readonly Entry[]): readonly Entry[] {
   return [...entries, { ...everything, router: excluding.router, refusal: 404 }];
 }
 
-/** On the shared address, one namespace owns a hostname. Its Ingress may get the requests of another that restricts no more. */
+/** On the shared address, one namespace owns a hostname. Two Ingresses may share it if no restriction can be bypassed. */
 function sharingProblem(entry: Entry, all: readonly Entry[], convert: RuleConverter): string | undefined {
   const { source, path, conversion } = entry.router;
   if (conversion.workspace.settings.sharesHosts) return undefined;

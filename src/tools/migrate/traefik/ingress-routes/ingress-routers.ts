@@ -72,7 +72,7 @@ function serviceFieldsOf({ service }: IngressBackend, namespace: string, { clust
   return { name, port: port.number ?? port.name, scheme, serversTransport };
 }
 
-/** Without a provider, a name refers to the provider of Ingresses, which has no such objects. */
+/** A name without `@provider` refers to Traefik's Ingress provider, which has no Middlewares or TLSOptions. */
 function linkTo(name: string): Fields {
   return { name: name.includes('@') ? name : `${name}@kubernetes` };
 }

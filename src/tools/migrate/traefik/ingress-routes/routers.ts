@@ -206,7 +206,7 @@ export function readRoute(
 export function readMiddlewares(route: SpecReader, traefik?: Installation): readonly SourceObject[] {
   return route.children('middlewares').flatMap((link) => {
     const middleware = followLink(link, isHttp(route) ? 'Middleware' : 'MiddlewareTCP');
-    // Only for HTTP does Traefik also check a name such as `shop-login@kubernetescrd`.
+    // Traefik checks the namespace of a qualified name, such as `shop-login@kubernetescrd`, only for HTTP routers.
     refusesNamespace(link, traefik, isHttp(route) ? middleware?.metadata.namespace : undefined);
     return middleware ?? [];
   });

@@ -69,7 +69,7 @@ export function toSelector(
   return { ...hosts, match, paths, clients: nonEmpty(about('clientIP').map(({ value }) => value)) };
 }
 
-/** The gateway joins repeated headers with commas. Returns the match for lists that have a member which `match` accepts. */
+/** Widens header matches to any member of a comma-separated list, because the gateway joins repeated headers with commas. */
 export function withListMembers(match: Match): Match {
   const headers = match.headers?.map((header) => {
     const { type, name, value } = header;
@@ -137,7 +137,7 @@ function isRe2(pattern: string): boolean {
   );
 }
 
-/** Keeps the regular start of a path. */
+/** Widens a path condition that cannot be converted to its longest plain prefix, and drops any other condition. */
 function widened(condition: MatchCondition): readonly MatchCondition[] {
   const { subject, type, value, isNegated } = condition;
   if (subject !== 'path' || type === 'regex' || isNegated || !value.startsWith('/')) return [];

@@ -24,7 +24,7 @@ interface Backend extends ServicePort {
 
 /** The state of reading one route's services. */
 interface Walk {
-  /** The count and the depth limit the Services that TraefikServices lead to. */
+  /** The number of services read so far. It bounds the expansion of nested TraefikServices. */
   count: number;
   readonly traefik: Installation | undefined;
   readonly plainPorts: ServicePort[];

@@ -1,6 +1,6 @@
 /**
- * Finds why the input may not show a Traefik as it runs. Only complete settings open an entry point, drop a route or
- * refuse a reference. The restrictions in incomplete ones, such as the Middlewares of an entry point, still apply.
+ * Finds why the input may differ from the running Traefik. The converter exposes an entry point, drops a route or rejects
+ * a reference only if the settings are complete. Restrictions, such as an entry point's Middlewares, always apply.
  */
 
 import type { NamespacedObject, Workspace } from '../../conversion.js';

@@ -23,7 +23,7 @@ export interface EntryPointRedirect {
 }
 
 const MAX_PORT = 65_535;
-/** Traefik's default is one below the largest integer, and no router may come within 1,000 of that. */
+/** A redirect with at least this priority precedes every router, because Traefik reserves the 1,000 highest priorities. */
 const TOP_PRIORITY = 2 ** 31 - 1000;
 
 /** Reads settings as fields of Traefik's workload, so that the report names them as arguments. */
@@ -36,7 +36,7 @@ export function readSettings<T>(
   return SpecReader.read({ ...traefik.workload, spec }, conversion, read, `--${prefix}.${path}`);
 }
 
-/** Without a provider, Traefik looks for the object in the router's provider. */
+/** A name without `@provider` is looked up in the router's provider, which is the CRD provider for an IngressRoute. */
 export function linkTo(name: string): Fields {
   return { name: name.includes('@') ? name : `${name}@kubernetescrd` };
 }

@@ -59,7 +59,7 @@ export function reportInstallation(traefik: Installation, workspace: Workspace, 
   else if (hasRouters) reportNotExposed(traefik, workspace);
 }
 
-/** Reports the default entry points without a listener, because no route names them. */
+/** Reports the default entry points that get no listener. Routes use them implicitly, so no route's finding covers them. */
 function reportNotExposed({ workload, entryPoints, isComplete }: Installation, workspace: Workspace): void {
   const serving = entryPoints.filter(
     (one) => one.isDefault && !one.isHidden && (isComplete || one.name !== METRICS),
@@ -96,7 +96,7 @@ export function reportServices(installations: readonly Installation[], workspace
   }
 }
 
-/** A cluster address would take every site offline, unless only the cluster is known to reach all of them. */
+/** A cluster-internal address is suggested only if every entry point is internal. Otherwise it would take sites offline. */
 function remedyForClusterIp(entryPoints: Installation['entryPoints'] | undefined): string {
   return entryPoints?.every(({ isInternal }) => isInternal)
     ? 'give the new Gateway spec.addresses: [{ routability: Cluster }], as only the cluster reaches this Traefik'

@@ -16,10 +16,13 @@ export interface Selection {
 }
 
 const DEFAULT_CLASS = 'traefik';
-/** These releases follow every reference by default. */
+/** These releases allow references across namespaces and to ExternalName Services by default. */
 const PERMISSIVE_IMAGE = /:v?2\.[0-4]\b/;
 
-/** Returns the argument that Traefik needs to follow a reference of `source`, or `''` unless it is known to lack it. */
+/**
+ * Returns the setting `name` if Traefik is known to run without it, and so rejects the reference of `source`. Otherwise
+ * `''`.
+ */
 export function missingPermission(name: string, source: SourceObject, traefik?: Installation): string {
   const setting = `${providerOf(source)}.${name}`;
   const isStrict = traefik?.isComplete && !PERMISSIVE_IMAGE.test(traefik.image);
@@ -71,7 +74,7 @@ export function selectTraefiks(
   };
   const ofClass = all.filter(servesClass);
   const matching = ofClass.filter((one) => excludingSetting(one, source) === undefined);
-  // Incomplete settings may divide the routes between several Traefiks, but they drop none.
+  // Incomplete settings can choose among several Traefiks, but they never cause a route to be dropped.
   const serving = matching.length > 0 ? matching : ofClass.filter(({ isComplete }) => !isComplete);
   const selection = { source, serving };
   if (serving.length > 0 || !namesTraefik) return selection;
@@ -85,7 +88,7 @@ export function selectTraefiks(
   return knowsAll && settings.fromClass === undefined ? { ...selection, problem } : selection;
 }
 
-/** Returns the sources of the Traefiks that the input lacks. If the default class has one, it serves those without a class. */
+/** Returns the sources whose Traefik is not in the input. Those without a class are included if any has the default class. */
 export function assumedSources(all: readonly SourceObject[], { cluster }: Workspace): SourceObject[] {
   const named = new Set(all.filter((one) => pointsToTraefik(one, explicitClassOf(one), cluster)));
   const hasDefault = [...named].some((one) => classOf(one) === DEFAULT_CLASS);

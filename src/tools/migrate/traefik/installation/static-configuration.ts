@@ -1,4 +1,4 @@
-/** Reads Traefik's static configuration from its pod. Traefik takes the first of a file, its arguments and its environment. */
+/** Reads Traefik's static configuration from its pod. Traefik uses one source: a file, else arguments, else the environment. */
 
 import { posix } from 'node:path';
 
