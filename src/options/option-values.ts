@@ -68,7 +68,7 @@ function parseYaml(text: string): { readonly value: unknown } | { readonly probl
           code === 'MULTIPLE_DOCS' ? 'only one YAML document is allowed: remove the line ---' : message;
         const { line } = lines.linePos(pos[0]);
         const hasTab = /^ *\t/.test(text.split('\n')[line - 1] ?? '');
-        return `line ${String(line)}: ${hasTab ? 'indent with spaces, because YAML does not allow a tab here' : reason}`;
+        return `line ${line}: ${hasTab ? 'indent with spaces, because YAML does not allow a tab here' : reason}`;
       }),
     };
   }

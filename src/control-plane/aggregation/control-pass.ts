@@ -236,7 +236,7 @@ export function describeChanges(before: ClusterSnapshot, after: ClusterSnapshot)
   }
   return changes.length <= MAX_LISTED
     ? changes
-    : [...changes.slice(0, MAX_LISTED), `${String(changes.length - MAX_LISTED)} more`];
+    : [...changes.slice(0, MAX_LISTED), `${changes.length - MAX_LISTED} more`];
 }
 
 /** Ingresses cannot be batched: they imply a Gateway, whose address must not depend on an intermediate state. */

@@ -25,7 +25,7 @@ export interface FileProblem extends Partial<Pick<ProblemRecord, 'id' | 'field' 
 
 /** `shop/route.yaml:12: HTTPRoute shop/cart: spec.rules[0].name must be …` */
 export function formatProblem({ severity, file, line, object, path, message }: FileProblem): string {
-  const location = line === undefined ? file : `${file}:${String(line)}`;
+  const location = line === undefined ? file : `${file}:${line}`;
   const parts = [location, ...(severity === 'error' ? [] : [severity]), ...(object ? [nameOf(object)] : [])];
   return `${parts.join(': ')}: ${path === '' ? message : `${path} ${message}`}`;
 }

@@ -122,7 +122,7 @@ function duplicate(found: Found, { found: earlier }: TrackedObject): FileProblem
     line: lineOf(found),
     object: problemNameOf(found.read.object),
     path: '',
-    message: `is defined twice: the definition at ${earlier.file}:${String(lineOf(earlier))} applies; remove one of them`,
+    message: `is defined twice: the definition at ${earlier.file}:${lineOf(earlier)} applies; remove one of them`,
   };
 }
 

@@ -83,7 +83,7 @@ function problemOfMissing(
   const { severity, message } = describeMissing(kind, key, state);
   // A tenant's files often have a ListenerSet without its Gateway.
   const isUsual = [first, ...others].every(({ object }) => object.kind === 'ListenerSet');
-  const more = others.length === 0 ? '' : ` (referenced by ${String(others.length)} more)`;
+  const more = others.length === 0 ? '' : ` (referenced by ${others.length} more)`;
   return [
     problemOf(first, path, { severity: isUsual ? 'note' : severity, message: `${path}: ${message}${more}` }),
   ];
@@ -109,7 +109,7 @@ function parentsOf(tracked: TrackedObject, { cluster }: FilesState): readonly Pa
   return parentRefsOf(route, cluster.Gateway.values()).map(({ kind, namespace = own, name }, index) => ({
     kind,
     key: `${namespace}/${name}`,
-    path: `spec.parentRefs[${String(index)}]`,
+    path: `spec.parentRefs[${index}]`,
   }));
 }
 

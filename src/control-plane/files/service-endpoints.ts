@@ -79,7 +79,7 @@ function problemOf(item: string, { spec }: Service): FieldProblem {
 function toSlices(service: Service, endpoints: readonly AnnotatedEndpoint[]): readonly ReadObject[] {
   const groups = Map.groupBy(
     endpoints,
-    ({ portName = '', addressType, port }) => `${portName}/${addressType}/${String(port)}`,
+    ({ portName = '', addressType, port }) => `${portName}/${addressType}/${port}`,
   );
   return [...groups.values()].flatMap((group, index) => toSlice(service, group, index));
 }
@@ -94,7 +94,7 @@ function toSlice(
   const ports = spec.ports.filter(({ name }) => first.portName === undefined || name === first.portName);
   const parsed = parseObject('EndpointSlice', {
     metadata: {
-      name: `${metadata.name}-annotation-${String(index)}`,
+      name: `${metadata.name}-annotation-${index}`,
       namespace: metadata.namespace,
       labels: { 'kubernetes.io/service-name': metadata.name, [ANNOTATION_SLICE_LABEL]: 'true' },
     },

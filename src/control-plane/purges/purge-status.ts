@@ -74,11 +74,11 @@ function waiting(message: string): Verdict {
 function listed(names: readonly string[]): string {
   if (names.length === 0) return 'the first replica';
   const more = names.length - MAX_NAMES;
-  return names.slice(0, MAX_NAMES).join(', ') + (more > 0 ? ` and ${String(more)} more` : '');
+  return names.slice(0, MAX_NAMES).join(', ') + (more > 0 ? ` and ${more} more` : '');
 }
 
 function counted(count: number, thing: string): string {
-  return `${String(count)} ${thing}${count === 1 ? '' : 's'}`;
+  return `${count} ${thing}${count === 1 ? '' : 's'}`;
 }
 
 function nameOf(line: unknown): string {

@@ -27,6 +27,6 @@ function readSecret(file: string): Buffer {
   if (secret.length >= LEAST_SECRET_BYTES) return secret;
   throw new OperatorError(
     'ERR_CONFIG_INVALID',
-    `${location}: ${file} contains ${String(secret.length)} bytes, but at least ${String(LEAST_SECRET_BYTES)} are required`,
+    `${location}: ${file} contains ${secret.length} bytes, but at least ${LEAST_SECRET_BYTES} are required`,
   );
 }

@@ -100,7 +100,7 @@ function addressService(
     spec: {
       ...spec,
       selector,
-      ports: ports.map((one) => ({ ...one, name: `${one.protocol.toLowerCase()}-${String(one.port)}` })),
+      ports: ports.map((one) => ({ ...one, name: `${one.protocol.toLowerCase()}-${one.port}` })),
     },
   };
 }

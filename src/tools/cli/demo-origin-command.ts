@@ -19,11 +19,11 @@ export async function demoOriginCommand({ port, address }: DemoOriginFlags): Pro
   } catch (cause) {
     throw new OperatorError(
       'ERR_LISTENER_BIND',
-      `cannot listen on ${address} port ${String(port)}: ${messageOf(cause)}`,
+      `cannot listen on ${address} port ${port}: ${messageOf(cause)}`,
       { cause },
     );
   }
-  process.stdout.write(`listening on ${address}, port ${String(port)}\n`);
+  process.stdout.write(`listening on ${address}, port ${port}\n`);
   await stopped;
   await origin.close();
 }

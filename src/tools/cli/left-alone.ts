@@ -12,8 +12,8 @@ export function leftAlone({ files }: FilesState): string {
   counts.delete(NO_OBJECT);
   const kinds = [...counts].sort(([a, x], [b, y]) => y - x || a.localeCompare(b, 'en'));
   const objects = kinds.reduce((sum, [, count]) => sum + count, 0);
-  const shown = kinds.slice(0, MAX_KINDS).map(([kind, count]) => `${String(count)} ${kind}`);
-  if (kinds.length > MAX_KINDS) shown.push(`${String(kinds.length - MAX_KINDS)} more kinds`);
+  const shown = kinds.slice(0, MAX_KINDS).map(([kind, count]) => `${count} ${kind}`);
+  if (kinds.length > MAX_KINDS) shown.push(`${kinds.length - MAX_KINDS} more kinds`);
   const parts = [
     ...(objects > 0 ? [`${count(objects, 'object')} of other kinds (${shown.join(', ')})`] : []),
     ...(others > 0 ? [`${count(others, 'document')} for other programs`] : []),
@@ -23,5 +23,5 @@ export function leftAlone({ files }: FilesState): string {
 
 /** `1 object`, `2 objects`. */
 export function count(number: number, noun: string, plural = `${noun}s`): string {
-  return `${String(number)} ${number === 1 ? noun : plural}`;
+  return `${number} ${number === 1 ? noun : plural}`;
 }

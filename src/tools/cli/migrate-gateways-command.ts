@@ -301,7 +301,7 @@ export function describeFinding({ object, message, isClosed }: ConversionFinding
 
 function summarize({ objects, findings, gateways, routes, routerSources }: GatewayMigration): string {
   const kinds = [...Map.groupBy(objects, ({ kind }) => String(kind))].map(
-    ([kind, { length }]) => `${String(length)} ${kind}`,
+    ([kind, { length }]) => `${length} ${kind}`,
   );
   const closed = findings.filter(({ isClosed }) => isClosed).length;
   const parts = [

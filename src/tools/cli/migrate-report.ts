@@ -19,7 +19,7 @@ export function describeFindings({ served, events, hostsLosingHttps }: Migration
 
 function describeLostHttps(hosts: readonly string[]): string {
   if (hosts.length === 0) return '';
-  const listed = `${hosts.slice(0, 3).join(', ')}${hosts.length > 3 ? ` and ${String(hosts.length - 3)} more` : ''}`;
+  const listed = `${hosts.slice(0, 3).join(', ')}${hosts.length > 3 ? ` and ${hosts.length - 3} more` : ''}`;
   return `No certificate for ${listed}: the routes serve HTTP only, without the self-signed fallback certificate. To keep HTTPS, add spec.tls or set tls.default_certificate to a Secret\n`;
 }
 
@@ -27,14 +27,14 @@ function describeLostHttps(hosts: readonly string[]): string {
 export function summarize(migration: Migration): string {
   const { objects, served, others } = migration;
   const kinds = [...Map.groupBy(objects, ({ kind }) => kind)].map(
-    ([kind, { length }]) => `${String(length)} ${kind}`,
+    ([kind, { length }]) => `${length} ${kind}`,
   );
   const { closed, different } = readinessOf(migration);
   const parts = [
     `${count(served.length, 'Ingress', 'Ingresses')} became ${kinds.length > 0 ? kinds.join(', ') : 'nothing'}`,
-    ...(closed > 0 ? [`${String(closed)} not served until fixed`] : []),
-    ...(different > 0 ? [`${String(different)} with differences`] : []),
-    ...(others.length > 0 ? [`${String(others.length)} of other controllers skipped`] : []),
+    ...(closed > 0 ? [`${closed} not served until fixed`] : []),
+    ...(different > 0 ? [`${different} with differences`] : []),
+    ...(others.length > 0 ? [`${others.length} of other controllers skipped`] : []),
   ];
   return `${parts.join('; ')}\n`;
 }
@@ -50,7 +50,7 @@ export function describeReadiness(migration: Migration): string {
   const namespaces = new Set(served.map(({ ingress }) => ingress.metadata.namespace));
   const row = (number: number, meaning: string): string => {
     const share = served.length === 0 ? 0 : Math.floor((number / served.length) * 100);
-    return `${String(number).padStart(6)}  ${`${String(share)} %`.padStart(5)}  ${meaning}\n`;
+    return `${String(number).padStart(6)}  ${`${share} %`.padStart(5)}  ${meaning}\n`;
   };
   return [
     `${count(served.length, 'Ingress', 'Ingresses')} with ${count(hosts.size, 'host')} in ${count(namespaces.size, 'namespace')}\n`,

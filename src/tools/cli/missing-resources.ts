@@ -152,7 +152,7 @@ function inventGateway(key: string, listeners: readonly WantedListener[]) {
 function inventService(key: string, ports: ReadonlySet<number>) {
   return parsed('Service', {
     metadata: metadataOf(key),
-    spec: { ports: [...ports].sort((a, b) => a - b).map((port) => ({ name: `port-${String(port)}`, port })) },
+    spec: { ports: [...ports].sort((a, b) => a - b).map((port) => ({ name: `port-${port}`, port })) },
   });
 }
 

@@ -46,12 +46,10 @@ export function readinessTable(
     .map((row) => withStrictDifferences(row, byIngress.get(row.name) ?? []))
     .sort((a, b) => ORDER.indexOf(a.verdict) - ORDER.indexOf(b.verdict));
   const counts = ORDER.toReversed().map(
-    (verdict) => `${String(rows.filter((row) => row.verdict === verdict).length)} ${verdict}`,
+    (verdict) => `${rows.filter((row) => row.verdict === verdict).length} ${verdict}`,
   );
   const others =
-    migration.others.length > 0
-      ? `; ${String(migration.others.length)} of other controllers not checked`
-      : '';
+    migration.others.length > 0 ? `; ${migration.others.length} of other controllers not checked` : '';
   return [
     ...format(rows),
     '',

@@ -85,7 +85,7 @@ const MAX_LINES = 24;
 
 function shortened(lines: readonly string[]): readonly string[] {
   if (lines.length <= MAX_LINES) return lines;
-  return [...lines.slice(0, MAX_LINES), `      … and ${String(lines.length - MAX_LINES)} more`];
+  return [...lines.slice(0, MAX_LINES), `      … and ${lines.length - MAX_LINES} more`];
 }
 
 function urlOf({ address, port, protocol }: Listener, convert = (bound: string) => bound): string {
@@ -127,7 +127,7 @@ export function servedRules({ routes, virtualHosts, policies }: Served): readonl
 
 /** Nothing when any host is served. */
 function hostText([first = '', ...others]: readonly string[]): string {
-  return others.length === 0 ? first : `${first} and ${String(others.length)} more `;
+  return others.length === 0 ? first : `${first} and ${others.length} more `;
 }
 
 function pathsOf({ matches }: HttpRule): string {
@@ -135,6 +135,6 @@ function pathsOf({ matches }: HttpRule): string {
 }
 
 function ruleText({ key }: HttpRoute, { refusal, name: ruleName }: HttpRule): string {
-  const what = refusal ? `${String(refusal.status)} ${refusal.reason}` : labelOf(routeId(key));
+  const what = refusal ? `${refusal.status} ${refusal.reason}` : labelOf(routeId(key));
   return ruleName === undefined ? what : `${what} (${ruleName})`;
 }

@@ -45,7 +45,7 @@ function trustChanges(
   const listsProxies = trustedProxies.length > 0 && !trustsAll;
   if (hops > 0) {
     const isMet = trustedHops === undefined ? listsProxies : trustedHops === hops;
-    return isMet ? [] : [`trusted_hops: ${String(hops)}`];
+    return isMet ? [] : [`trusted_hops: ${hops}`];
   }
   if (proxies.length === 0) return trustsAll ? [LIST_PROXIES] : [];
   const isSame = proxies.every((network) => trustedProxies.includes(network));
@@ -53,5 +53,5 @@ function trustChanges(
 }
 
 export function describeAdvice(port: number, advice: string): string {
-  return `set listeners.${String(port)} to ${advice} in the configuration file, and pass that file with --config`;
+  return `set listeners.${port} to ${advice} in the configuration file, and pass that file with --config`;
 }

@@ -146,7 +146,7 @@ export class Workspace {
     const base = shortened(wanted, 240);
     let name = base;
     for (let number = 2; this.#takenNames.has(`${kind} ${namespace}/${name}`); number++)
-      name = `${base}-${String(number)}`;
+      name = `${base}-${number}`;
     return name;
   }
 

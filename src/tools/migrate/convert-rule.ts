@@ -96,7 +96,7 @@ export function convertRule(rule: Rule, index: number, environment: RuleEnvironm
     namespace: route.metadata.namespace,
     routeKind: route.kind,
   });
-  const location = { route, conversion, path: `spec.rules[${String(index)}]` };
+  const location = { route, conversion, path: `spec.rules[${index}]` };
   conversion.filters.push(...listener.conversion.filters);
   for (const blocker of listener.conversion.blockers) conversion.blockers.add(blocker);
   const inherited = applyPolicies(rule, conversion, environment);

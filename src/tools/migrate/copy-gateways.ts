@@ -136,7 +136,7 @@ function clientValidations(
       if (clientAuthorities && policy)
         conversion.close(
           policy,
-          `spec.tls.clientValidation is converted only if it applies to all listeners of port ${String(port)}, and the Gateway has no spec.tls.frontend`,
+          `spec.tls.clientValidation is converted only if it applies to all listeners of port ${port}, and the Gateway has no spec.tls.frontend`,
         );
     return [];
   });

@@ -107,7 +107,7 @@ export function migrateGateways(
     objects: problems.length > 0 ? [] : generated.map(compact),
     findings: sortedBy(
       [...workspace.findings.values()].map((finding) => withEntryPoints(finding, workspace)),
-      ({ object, isClosed }) => `${String(Number(!isClosed))} ${object}`,
+      ({ object, isClosed }) => `${Number(!isClosed)} ${object}`,
     ),
     problems,
     unread: hasTraefik ? [...workspace.unread] : [],
@@ -136,7 +136,7 @@ function withEntryPoints(finding: ConversionFinding, { closedByEntryPoints }: Wo
   // The redirect of an entry point has the Gateway as its source.
   const { size } = new Set(closed.map(({ route }) => route).filter((route) => !route.startsWith('Gateway ')));
   const where = `the entry point${entryPoints.length > 1 ? 's' : ''} ${entryPoints.join(', ')}`;
-  const effect = `closes ${String(size)} route${size === 1 ? '' : 's'} until it is fixed or removed from http.middlewares`;
+  const effect = `closes ${size} route${size === 1 ? '' : 's'} until it is fixed or removed from http.middlewares`;
   return { ...finding, message: `is on ${where}, and ${effect}. ${finding.message}` };
 }
 

@@ -40,7 +40,7 @@ export function redirectUrl(reader: SpecReader, substitution: Substitution, stat
       `set $old_url "$scheme://$http_host${target}";`,
       'set $new_url $old_url;',
       `if ($old_url ~ ${quote(parts.pattern)}) { set $new_url ${quote(parts.replacement)}; }`,
-      `if ($new_url != $old_url) { return ${String(status)} $new_url; }`,
+      `if ($new_url != $old_url) { return ${status} $new_url; }`,
     );
 }
 
@@ -95,7 +95,7 @@ function toNginx({ pattern, replacement, syntax }: Substitution): Omit<Substitut
   const converted = replacement.replace(reference, (match) => `$${match.replace(/\D/g, '')}`);
   return structure.endsWith('$')
     ? { pattern, replacement: converted }
-    : { pattern: `${pattern}(.*)$`, replacement: `${converted}$${String(groups + 1)}` };
+    : { pattern: `${pattern}(.*)$`, replacement: `${converted}$${groups + 1}` };
 }
 
 /** Replaces each escape and each character class with `_`, so that the remaining parentheses and bars are operators. */

@@ -9,7 +9,7 @@ export function addRulePolicies(
 ): readonly Fields[] {
   const taken = new Set(converted.map(({ rule }) => rule['name']));
   const names = converted.map(({ rule: { name } }, index) => {
-    let free = `rule-${String(index)}`;
+    let free = `rule-${index}`;
     while (taken.has(free)) free += '-x';
     return typeof name === 'string' ? name : free;
   });

@@ -111,7 +111,7 @@ export class SpecReader {
     const isList = (value: unknown): value is readonly Fields[] =>
       Array.isArray(value) && value.every(isRecord);
     return (this.#typed(key, 'a list of objects', isList) ?? []).map((fields, index) =>
-      this.#adopt(fields, `${key}[${String(index)}]`),
+      this.#adopt(fields, `${key}[${index}]`),
     );
   }
 

@@ -12,12 +12,12 @@ export function* distinctTargets({ spec: { targetRefs } }: BackendTlsPolicy): Ge
       yield* problemWhen(
         oneIsWhole,
         path,
-        `has the same target as targetRefs[${String(other)}]: both must set sectionName`,
+        `has the same target as targetRefs[${other}]: both must set sectionName`,
       );
       yield* problemWhen(
         !oneIsWhole && ref.sectionName === earlier.sectionName,
         path,
-        `must differ from targetRefs[${String(other)}] in sectionName`,
+        `must differ from targetRefs[${other}] in sectionName`,
       );
     }
 }

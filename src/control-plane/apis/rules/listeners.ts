@@ -65,7 +65,7 @@ function* listenerFilters({ protocol, filters }: Listener, path: string): Genera
 function* distinctListeners(listeners: readonly Listener[]): Generator<FieldProblem> {
   const byIdentity = new Map<string, string>();
   for (const [index, { name, port, protocol, hostname = '' }] of listeners.entries()) {
-    const identity = `${String(port)} ${protocol} ${hostname}`;
+    const identity = `${port} ${protocol} ${hostname}`;
     const earlier = byIdentity.get(identity);
     if (earlier === undefined) byIdentity.set(identity, name);
     else

@@ -21,12 +21,12 @@ export function* distinctParents({ spec: { parentRefs = [] } }: AnyRoute): Gener
       yield* problemWhen(
         !asSpecific,
         path,
-        `has the same parent as parentRefs[${String(other)}]: both must set sectionName, or both port`,
+        `has the same parent as parentRefs[${other}]: both must set sectionName, or both port`,
       );
       yield* problemWhen(
         asSpecific && ref.sectionName === earlier.sectionName && ref.port === earlier.port,
         path,
-        `must differ from parentRefs[${String(other)}] in sectionName or port`,
+        `must differ from parentRefs[${other}] in sectionName or port`,
       );
     }
   }
@@ -63,7 +63,7 @@ export function* boundedMatches({ spec: { rules = [] } }: MatchingRules): Genera
   yield* problemWhen(
     count > 128,
     'spec.rules',
-    `must not have more than 128 matches in total, but has ${String(count)}: split the route`,
+    `must not have more than 128 matches in total, but has ${count}: split the route`,
   );
 }
 

@@ -101,9 +101,7 @@ function quoteHint(node: SchemaNode, value: unknown): string {
 
 function bounds(minimum: number | undefined, maximum: number | undefined): string {
   if (maximum === undefined) return `at least ${String(minimum)}`;
-  return minimum === undefined
-    ? `at most ${String(maximum)}`
-    : `from ${String(minimum)} to ${String(maximum)}`;
+  return minimum === undefined ? `at most ${maximum}` : `from ${minimum} to ${maximum}`;
 }
 
 function plural(count: number | undefined, noun: string): string {

@@ -18,7 +18,7 @@ export function fieldPath(path: string, name: string): string {
 
 /** The path of an element of the list that `path` leads to. */
 export function itemPath(path: string, index: number): string {
-  return `${path}[${String(index)}]`;
+  return `${path}[${index}]`;
 }
 
 /** Without the complaints that a field is missing which is there under a misspelled name. */

@@ -110,7 +110,7 @@ function reportRepeated(
     else
       problems.push({
         path: itemPath(path, index),
-        message: `must differ from element ${String(first)}${keys ? ` in ${keys.join(', ')}` : ''}`,
+        message: `must differ from element ${first}${keys ? ` in ${keys.join(', ')}` : ''}`,
       });
   });
 }

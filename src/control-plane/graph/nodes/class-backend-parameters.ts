@@ -102,7 +102,7 @@ function number(
     const value = /^\d{1,3}$/.test(text) ? Number(text) : NaN;
     return value >= least && value <= most
       ? set(value)
-      : `"${text}" is not a whole number from ${String(least)} to ${String(most)}`;
+      : `"${text}" is not a whole number from ${least} to ${most}`;
   };
 }
 

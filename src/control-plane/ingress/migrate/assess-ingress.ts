@@ -46,10 +46,10 @@ function explainRateLimits({ ingress, features }: ServedIngress): readonly Findi
           bucketLimit(rate, unitMs, burstOf(one.limit)).window === one.window,
       ) ?? {};
     if (limit === undefined) return [];
-    const atOnce = `${String(limit)} requests at once (${String(rate)} × limit-burst-multiplier ${String(burstOf(limit))}, plus one)`;
+    const atOnce = `${limit} requests at once (${rate} × limit-burst-multiplier ${burstOf(limit)}, plus one)`;
     return {
       what: PREFIX + annotation,
-      message: `becomes limit: ${String(limit)}, window: ${window}. nginx allows ${atOnce}, and this window keeps the average of ${String(rate)} per ${unit}. A client that has used the whole limit waits for up to one window, whereas nginx refills it gradually`,
+      message: `becomes limit: ${limit}, window: ${window}. nginx allows ${atOnce}, and this window keeps the average of ${rate} per ${unit}. A client that has used the whole limit waits for up to one window, whereas nginx refills it gradually`,
       effect: 'none',
     };
   });
@@ -109,7 +109,7 @@ interface LocatedBackend {
 function backendsOf({ spec }: Ingress): readonly LocatedBackend[] {
   const ofRules = (spec.rules ?? []).flatMap(({ http }, rule) =>
     (http?.paths ?? []).map(({ backend }, path) => ({
-      field: `spec.rules[${String(rule)}].http.paths[${String(path)}].backend`,
+      field: `spec.rules[${rule}].http.paths[${path}].backend`,
       backend,
     })),
   );

@@ -24,8 +24,7 @@ export class PlainNames {
     const wanted = plain(metadata.name);
     const location = `${kind}/${this.namespaceOf(metadata)}`;
     let name = wanted;
-    for (let number = 2; this.#taken.has(`${location}/${name}`); number++)
-      name = `${wanted}-${String(number)}`;
+    for (let number = 2; this.#taken.has(`${location}/${name}`); number++) name = `${wanted}-${number}`;
     this.#taken.add(`${location}/${name}`);
     return name;
   }

@@ -37,7 +37,7 @@ export function partListeners(set: ListenerSet): readonly ListenerSet[] {
     ...set,
     metadata: {
       ...set.metadata,
-      name: index === 0 ? set.metadata.name : `${set.metadata.name}:${String(index + 1)}`,
+      name: index === 0 ? set.metadata.name : `${set.metadata.name}:${index + 1}`,
     },
     spec: {
       ...set.spec,

@@ -187,7 +187,7 @@ function serviceFor(
     appProtocol: isHttp2 ? 'kubernetes.io/h2c' : undefined,
   };
   workspace.add({ apiVersion: 'v1', kind: 'Service', metadata, spec: { ports: [{ ...servicePort, port }] } });
-  const slices = Map.groupBy(endpoints, (one) => `ipv${String(isIP(one.address))}-${String(one.port)}`);
+  const slices = Map.groupBy(endpoints, (one) => `ipv${isIP(one.address)}-${String(one.port)}`);
   for (const [suffix, own] of slices)
     workspace.add({
       apiVersion: 'discovery.k8s.io/v1',

@@ -90,7 +90,7 @@ function securityHeaders(headers: SpecReader): readonly Header[] {
   headers.skip('forceSTSHeader');
   const seconds = headers.number('stsSeconds') ?? 0;
   const transport = [
-    `max-age=${String(seconds)}`,
+    `max-age=${seconds}`,
     switched('stsIncludeSubdomains', 'includeSubDomains') ?? [],
     switched('stsPreload', 'preload') ?? [],
   ];

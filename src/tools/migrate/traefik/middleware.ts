@@ -13,7 +13,7 @@ type Converter = (reader: SpecReader, rule: RuleContext) => void;
 
 const MAX_CHAIN_DEPTH = 8;
 const MAX_CHAINED = 64;
-const TOO_DEEP = `is in a cycle, or exceeds ${String(MAX_CHAIN_DEPTH)} levels or ${String(MAX_CHAINED)} Middlewares`;
+const TOO_DEEP = `is in a cycle, or exceeds ${MAX_CHAIN_DEPTH} levels or ${MAX_CHAINED} Middlewares`;
 const HTTP_PORT = 80;
 const UNAUTHORIZED = 401;
 const FORBIDDEN = 403;
@@ -180,10 +180,7 @@ function convertRateLimit(limit: SpecReader, rule: RuleContext): void {
   const intervalMs = (periodMs > 0 ? periodMs : SECOND_MS) / average;
   const requests = Math.max(burst, Math.ceil(SECOND_MS / intervalMs));
   const window = printDuration(Math.max(SECOND_MS, Math.round(requests * intervalMs)));
-  limit.differs(
-    '',
-    `is a token bucket, and becomes ${String(requests)} requests in a sliding window of ${window}`,
-  );
+  limit.differs('', `is a token bucket, and becomes ${requests} requests in a sliding window of ${window}`);
   limit.addPolicy({ rateLimits: [{ keys, limit: requests, window }] });
 }
 
@@ -196,7 +193,7 @@ function convertInFlight(limit: SpecReader, rule: RuleContext): void {
 /** Traefik sends 301 or 302 for GET, and these statuses for other methods. */
 function redirectStatus(redirect: SpecReader): number {
   const [status, former] = redirect.flag('permanent') ? [308, 301] : [307, 302];
-  redirect.differs('', `responds to GET with ${String(status)} instead of ${String(former)}`);
+  redirect.differs('', `responds to GET with ${status} instead of ${former}`);
   return status;
 }
 
@@ -210,7 +207,7 @@ function convertRedirectScheme(redirect: SpecReader): void {
   const suffix = ['', scheme === 'https' ? '443' : '80'].includes(port) ? '' : `:${port}`;
   redirect.conversion.steps.push({ redirect: 'scheme' });
   redirect.conversion.snippets.push(
-    `if ($scheme != ${scheme}) { return ${String(redirectStatus(redirect))} ${scheme}://$host${suffix}$request_uri; }`,
+    `if ($scheme != ${scheme}) { return ${redirectStatus(redirect)} ${scheme}://$host${suffix}$request_uri; }`,
   );
 }
 

@@ -28,7 +28,7 @@ export function rankRoutes(
         const rule = ranked.get(variant)?.[index];
         const ranking = rule && rankings.get(rule);
         if (!ranking || route.kind !== 'HTTPRoute') return converted;
-        const path = `spec.rules[${String(index)}]`;
+        const path = `spec.rules[${index}]`;
         const refused = (route.spec.rules[index]?.matches ?? []).flatMap(
           (match) => findRefusedPattern(match) ?? [],
         );
@@ -54,8 +54,8 @@ function rankedRulesOf({ route, attachment: { gateway, listener }, rules }: Vari
   return rules.map(({ guards, isClosed }, index) => ({
     route,
     index,
-    title: `spec.rules[${String(index)}] of ${describe(route)}`,
-    entryPoint: `${gateway.spec.gatewayClassName} ${String(port)}`,
+    title: `spec.rules[${index}] of ${describe(route)}`,
+    entryPoint: `${gateway.spec.gatewayClassName} ${port}`,
     gateway: keyOf(gateway),
     listenerHost,
     hostnames,

@@ -62,7 +62,7 @@ export function convertTermination(
   if (omitted.length > 0)
     workspace.reportClosed(
       gateway,
-      `has room for ${String(MAX_CERTIFICATES)} certificates: combine the names of ${omitted.join(', ')} with others`,
+      `has room for ${MAX_CERTIFICATES} certificates: combine the names of ${omitted.join(', ')} with others`,
     );
   const refer = (kind: string, key: string): Fields => {
     const [secretNamespace = '', secret = ''] = key.split('/');
@@ -74,7 +74,7 @@ export function convertTermination(
     const key = exact.find(({ hosts }) => hosts.includes(hostname))?.key;
     if (key === undefined || secrets.has(key)) return undefined;
     const [kind, tls] = ['ListenerSet', { certificateRefs: [refer('ListenerSet', key)] }];
-    const metadata = { name: shortened(`${name}-${String(port)}-${hostname}`, 253), namespace };
+    const metadata = { name: shortened(`${name}-${port}-${hostname}`, 253), namespace };
     const listeners = [{ name: 'https', port, protocol: 'HTTPS', hostname, tls, ...FROM_ALL }];
     workspace.add({ ...gateway, kind, metadata, spec: { parentRef: { name }, listeners } });
     return { kind, ...metadata };

@@ -134,7 +134,7 @@ export class GatewayBuilder {
     const hasUdp = declared?.isUdp ?? explicitRouters.some(isUdp);
     const routers = this.#routers.filter((one) => isUdp(one) === hasUdp && isOn(one, entryPoint));
     if (this.#listeners.some((one) => one.port === port && (one.protocol === 'UDP') === hasUdp)) {
-      const reason = `because another has port ${String(port)}: pass a free port`;
+      const reason = `because another has port ${port}: pass a free port`;
       this.#refuse(explicitRouters, `on the entry point ${name}, ${reason}`);
       return;
     }

@@ -42,7 +42,7 @@ export function readIngress(source: SourceObject, workspace: Workspace, traefik?
   const priority = Number(annotations.get('router.priority') ?? 0);
   return rules.flatMap(({ host = '', http }, ruleIndex) =>
     (http?.paths ?? []).map((entry, index) => {
-      const path = `spec.rules[${String(ruleIndex)}].http.paths[${String(index)}]`;
+      const path = `spec.rules[${ruleIndex}].http.paths[${index}]`;
       const isOmitted = !valueAt(source.spec, ['rules', ruleIndex, 'http', 'paths', index, 'path']);
       const ofPath = isOmitted ? '' : pathRuleOf(entry, annotations.get('router.pathmatcher'), traefik);
       const match = [hostRuleOf(host, traefik), ofPath].filter(Boolean).join(' && ') || DEFAULT_ROUTER.match;

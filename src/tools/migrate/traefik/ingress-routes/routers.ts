@@ -98,7 +98,7 @@ export function readRouters(
   if (isOfOldGroup(source)) checkOldGroup(source, common);
   const lastWithMatch = new Map(routes.map(({ match }, index) => [match, index]));
   return routes.map((fields, index) => {
-    const path = `spec.routes[${String(index)}]`;
+    const path = `spec.routes[${index}]`;
     const conversion = (isInternal(fields) ? trial : common).fork();
     if (lastWithMatch.get(fields['match']) !== index)
       conversion.close(

@@ -33,7 +33,7 @@ interface Walk {
 const MAX_BACKENDS = 16;
 const MAX_DEPTH = 4;
 const MAX_WEIGHT = 1_000_000;
-const TOO_DEEP = `is in a cycle, or exceeds ${String(MAX_DEPTH)} levels or ${String(MAX_BACKENDS)} Services`;
+const TOO_DEEP = `is in a cycle, or exceeds ${MAX_DEPTH} levels or ${MAX_BACKENDS} Services`;
 const HTTPS_PORT = 443;
 const WITHOUT_HTTP2 =
   'gets HTTP/1.1 over TLS, where Traefik also offers HTTP/2: for gRPC, set backends.protocol: http2 in a TricksterTrafficPolicy on the Service';

@@ -101,7 +101,7 @@ export function redirectOf(
   if (target && target.podPort !== port)
     conversion.workspace.report(
       workload,
-      `--${prefix}.to redirects to the listener's port ${String(port)} instead of the pod's ${String(target.podPort)}`,
+      `--${prefix}.to redirects to the listener's port ${port} instead of the pod's ${target.podPort}`,
     );
   return {
     scheme,

@@ -28,7 +28,7 @@ export function applyEntryPoint(
   if (serving.length > 0 && entryPoints.length !== 1)
     workspace.report(
       gateway,
-      `the listener ${listener.name} has the port of ${String(entryPoints.length)} entry points, and gets the settings of each`,
+      `the listener ${listener.name} has the port of ${entryPoints.length} entry points, and gets the settings of each`,
     );
   return entryPoints.flatMap((entryPoint) => {
     const { traefik, name } = entryPoint;
@@ -37,7 +37,7 @@ export function applyEntryPoint(
     if (entryPoint.isHidden && !workspace.settings.entryPoints.has(name))
       conversion.close(
         gateway,
-        `the listener ${listener.name} is on an entry point that Traefik's Service does not expose: pass --entry-point ${name}=${String(listener.port)}`,
+        `the listener ${listener.name} is on an entry point that Traefik's Service does not expose: pass --entry-point ${name}=${listener.port}`,
       );
     if (!listener.protocol.startsWith('HTTP')) return [];
     const converted = convertEntryPoint(entryPoint, workspace);

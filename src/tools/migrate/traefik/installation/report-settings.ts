@@ -166,7 +166,7 @@ function compareProxies({ traefik, prefix }: TraefikEntryPoint, port: number, wo
   if (sections.length === 0 && (actual.trustedProxies.length > 0 || actual.trustedHops))
     workspace.report(
       workload,
-      `${title} trusts no proxy, unlike listeners.${String(port)} of the configuration file`,
+      `${title} trusts no proxy, unlike listeners.${port} of the configuration file`,
     );
 }
 
