@@ -10,9 +10,10 @@ import { globSync, readFileSync } from 'node:fs';
 import { parse, parseAllDocuments, stringify } from 'yaml';
 
 import { KINDS } from '../../src/control-plane/apis/kinds.js';
-import { isJsonObject, listAt, textAt } from '../../src/control-plane/kube/client/json.js';
+import { listAt, textAt } from '../../src/control-plane/kube/client/json.js';
 import { apiVersionOf, objectPath } from '../../src/control-plane/kube/client/resource-path.js';
 import { METRICS } from '../../src/shared/telemetry/metrics-catalog.js';
+import { isRecord } from '../../src/shared/util/is-record.js';
 import { FakeApiServer } from '../../test/support/fake-api-server.js';
 import { freePort } from '../../test/support/free-port.js';
 import { configFor } from '../../test/support/kube/connect.js';
@@ -31,7 +32,7 @@ const DATA_MS = 60_000;
 /** Stores an object as a cluster would have it: the endpoint annotation of the standalone mode becomes an EndpointSlice. */
 function put(api: FakeApiServer, object: unknown): void {
   const kind = KINDS.find((each) => each.kind === textAt(object, 'kind'));
-  assert(kind && isJsonObject(object));
+  assert(kind && isRecord(object));
   const [namespace = '', name = ''] = ['namespace', 'name'].map((key) => textAt(object, 'metadata', key));
   api.put(objectPath({ ...kind, version: kind.versions[0] ?? '' }, { namespace, name }), object);
   const [address, port] =

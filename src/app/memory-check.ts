@@ -11,7 +11,7 @@ import {
   type MemoryShortage,
   workersToStart,
 } from '../options/memory-estimate.js';
-import type { Options } from '../options/options.js';
+import type { Options } from '../options/schema.js';
 import type { ProxyConfiguration } from '../shared/ir/proxy-configuration.js';
 import type { Logger } from '../shared/telemetry/logger.js';
 import { processLimits } from '../shared/util/process/process-limits.js';

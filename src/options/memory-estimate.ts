@@ -6,7 +6,7 @@ import { addCount } from '../shared/util/collections/collections.js';
 import { listDifference } from '../shared/util/collections/differences.js';
 import type { ProcessLimits } from '../shared/util/process/process-limits.js';
 import { defaultCacheBytes, defaultInspectors } from './default-sizes.js';
-import type { Options } from './options.js';
+import type { Options } from './schema.js';
 
 const KIB = 1024;
 const MIB = 1024 * KIB;

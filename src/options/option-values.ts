@@ -1,12 +1,13 @@
 import { type TSchema, TypeGuard } from '@sinclair/typebox';
-import { Value } from '@sinclair/typebox/value';
+import { Value, type ValueError, ValueErrorType, ValuePointer } from '@sinclair/typebox/value';
 import { LineCounter, parseDocument } from 'yaml';
 
-import { memberOf } from '../shared/formats/options/fields.js';
+import { isValueSchema, memberOf, type NameFacts } from '../shared/formats/options/fields.js';
 import { messageOf } from '../shared/util/errors.js';
 import { isRecord } from '../shared/util/is-record.js';
-import { describeErrors } from './option-errors.js';
+import { nearest } from '../shared/util/text/nearest.js';
 import { OptionsSchema } from './schema.js';
+import { adviceForTricksterKey } from './trickster-keys.js';
 
 /** Sections, keys and values of the configuration file, before they are decoded. */
 export type OptionValues = Readonly<Record<string, unknown>>;
@@ -23,21 +24,21 @@ export function readOptionValues(
   if ('problems' in parsed) return parsed;
   const present = withoutAbsent(OptionsSchema, parsed.value);
   // Defaults are applied twice, because the default value of a record has members with defaults of their own.
-  const given: unknown = Value.Default(OptionsSchema, mergeOverrides(present, overrides));
-  const values: unknown = Value.Default(OptionsSchema, given);
+  const withDefaults: unknown = Value.Default(OptionsSchema, mergeOverrides(present, overrides));
+  const values: unknown = Value.Default(OptionsSchema, withDefaults);
   const problems = describeErrors(OptionsSchema, values);
   return isRecord(values) && problems.length === 0 ? { values } : { problems };
 }
 
 /** Removes keys without a value, such as a section whose lines are all commented out. */
-function withoutAbsent(schema: TSchema | undefined, given: unknown): unknown {
+function withoutAbsent(schema: TSchema | undefined, withDefaults: unknown): unknown {
   // Turn a misplaced list into a string. Otherwise defaults would be added to it, and errors would name its elements as
   // keys.
-  if (Array.isArray(given) && !TypeGuard.IsArray(schema)) return String(given);
-  if (!schema || !isRecord(given)) return given;
+  if (Array.isArray(withDefaults) && !TypeGuard.IsArray(schema)) return String(withDefaults);
+  if (!schema || !isRecord(withDefaults)) return withDefaults;
   const isNamed = TypeGuard.IsRecord(schema);
   return Object.fromEntries(
-    Object.entries(given).flatMap(([key, value]) => {
+    Object.entries(withDefaults).flatMap(([key, value]) => {
       const member = memberOf(schema, key);
       // A named entry with a null value gets all defaults.
       const present = value === null && isNamed && TypeGuard.IsObject(member) ? {} : value;
@@ -77,4 +78,84 @@ function parseYaml(text: string): { readonly value: unknown } | { readonly probl
   } catch (error) {
     return { problems: [messageOf(error)] }; // For example, an alias without its anchor.
   }
+}
+
+/** Returns one message for each invalid key: `mgmt.listen_prt: unknown key, did you mean listen_port?` */
+function describeErrors(root: TSchema, values: unknown): readonly string[] {
+  const problems = new Map<string, string>();
+  for (const error of Value.Errors(root, values)) {
+    for (const path of pathsOf(error, values)) {
+      // The first error at a path states the problem, and the others are its consequences.
+      if (problems.has(path)) continue;
+      problems.set(path, `${locationOf(path)}: ${describe(root, { ...error, path })}`);
+    }
+  }
+  return [...problems.values()];
+}
+
+/**
+ * The paths that an error concerns. TypeBox reports only the first invalid name of a section, so this finds the others.
+ */
+function pathsOf({ type, path, schema }: ValueError, values: unknown): readonly string[] {
+  if (type !== ValueErrorType.ObjectAdditionalProperties || !TypeGuard.IsRecord(schema)) return [path];
+  const section = path.slice(0, path.lastIndexOf('/'));
+  const names = Object.keys(Object(ValuePointer.Get(values, section)) as object);
+  const patterns = Object.keys(schema.patternProperties).map((pattern) => new RegExp(pattern));
+  return names
+    .filter((name) => !patterns.some((pattern) => pattern.test(name)))
+    .map((name) => `${section}/${name.replaceAll('~', '~0').replaceAll('/', '~1')}`);
+}
+
+function locationOf(path: string): string {
+  return path === '' ? 'the file' : segmentsOf(path).join('.');
+}
+
+/** Splits a JSON pointer into its segments. */
+function segmentsOf(path: string): string[] {
+  return path
+    .slice(1)
+    .split('/')
+    .map((segment) => segment.replaceAll('~1', '/').replaceAll('~0', '~'));
+}
+
+function describe(root: TSchema, { type, path, schema, value }: ValueError): string {
+  const advice = adviceForTricksterKey(segmentsOf(path));
+  if (advice !== undefined) return advice;
+  if (type === ValueErrorType.ObjectAdditionalProperties) return unknownKey(root, segmentsOf(path));
+  if (type === ValueErrorType.ObjectRequiredProperty) return 'is missing';
+  if (type === ValueErrorType.ArrayMinItems) return 'must not be empty';
+  if (isValueSchema(schema)) {
+    const reading = schema.read(value);
+    if ('problem' in reading) return reading.problem;
+  }
+  return TypeGuard.IsArray(schema) ? 'must be a list, such as [a, b]' : 'must be a section with keys';
+}
+
+function unknownKey(root: TSchema, segments: readonly string[]): string {
+  const parent = segments
+    .slice(0, -1)
+    .reduce<TSchema | undefined>((schema, segment) => schema && memberOf(schema, segment), root);
+  const { known, mustBe } = keysOf(parent);
+  const key = segments.at(-1) ?? '';
+  const near = nearest(key, known) ?? keysBelow(root).find((each) => each.endsWith(`.${key}`));
+  return `unknown key${near === undefined ? '' : `, did you mean ${near}?`}${mustBe === undefined ? '' : ` (must be ${mustBe})`}`;
+}
+
+/** The full path of every key, to suggest the right section for a misplaced key. */
+function keysBelow(schema: TSchema, path = ''): readonly string[] {
+  if (!TypeGuard.IsObject(schema)) return [];
+  return Object.entries(schema.properties).flatMap(([key, member]) => [
+    `${path}${key}`,
+    ...keysBelow(member, `${path}${key}.`),
+  ]);
+}
+
+function keysOf(schema: TSchema | undefined): {
+  readonly known: readonly string[];
+  readonly mustBe?: string;
+} {
+  if (schema && TypeGuard.IsObject(schema)) return { known: Object.keys(schema.properties) };
+  // The metadata that `named` adds to the schema.
+  const { likely = [], mustBe } = (schema ?? {}) as Partial<NameFacts>;
+  return { known: likely, ...(mustBe !== undefined && { mustBe }) };
 }

@@ -1,10 +1,11 @@
+import { debounceTime, map, merge, NEVER, type Observable } from 'rxjs';
+
+import { fileChanges } from '../shared/util/async/file-changes.js';
 import { messageOf } from '../shared/util/errors.js';
 import { isRecord } from '../shared/util/is-record.js';
-import { loadOptions } from './load-options.js';
 import type { OptionValues } from './option-values.js';
-import type { Options } from './options.js';
-import { decodeOptions, type ParsedOptions } from './parse-options.js';
-import { OptionsSchema } from './schema.js';
+import { decodeOptions, loadOptions, type ParsedOptions } from './parse-options.js';
+import { type Options, OptionsSchema } from './schema.js';
 import { reloadValues } from './reload-values.js';
 
 /** The active options, and the changes in the file that are not applied yet. */
@@ -63,4 +64,22 @@ export class OptionsFile {
       return { options: this.options, changed: [], waiting: problems };
     return this.#applyValues(wanted, new Set([...deferred, ...problems]));
   }
+}
+
+const POLL_MS = 2_000;
+/** The debounce time. A file that is rewritten in place is empty for a moment. */
+const QUIET_MS = 100;
+
+/** Emits the options after each change of the configuration file, and whenever `again$` emits. */
+export function optionReloads(
+  options: OptionsFile,
+  again$: Observable<unknown>,
+  pollMs = POLL_MS,
+): Observable<OptionsState> {
+  // Without a file, the options come from flags and defaults, which cannot change.
+  if (options.file === undefined) return NEVER;
+  return merge(fileChanges(options.file, pollMs), again$).pipe(
+    debounceTime(QUIET_MS),
+    map(() => options.reload()),
+  );
 }

@@ -1,19 +1,16 @@
 import { Value } from '@sinclair/typebox/value';
+import { readFileSync } from 'node:fs';
 
+import { decodeText } from '../control-plane/files/decode-text.js';
 import {
   DEFAULT_CLASS_PARAMETERS,
+  type ParameterProblem,
   parseClassParameters,
 } from '../control-plane/graph/nodes/class-parameters.js';
-import { OperatorError } from '../shared/util/errors.js';
+import { messageOf, OperatorError } from '../shared/util/errors.js';
 import { configuredNames } from './configured-names.js';
 import { type OptionValues, readOptionValues } from './option-values.js';
-import type { Options } from './options.js';
-import { type DecodedSections, OptionsSchema } from './schema.js';
-
-interface KeyProblem {
-  readonly key: string;
-  readonly problem: string;
-}
+import { type DecodedSections, type Options, OptionsSchema } from './schema.js';
 
 /** The decoded options, and the raw values that they come from. */
 export interface ParsedOptions {
@@ -43,7 +40,7 @@ export function parseWithValues(text: string, origin: string, overrides?: Option
 /** Decodes values that are valid individually, or returns the conflicts between them. */
 export function decodeOptions(
   values: OptionValues,
-): { readonly options: Options } | { readonly problems: readonly KeyProblem[] } {
+): { readonly options: Options } | { readonly problems: readonly ParameterProblem[] } {
   const sections = Value.Decode(OptionsSchema, values);
   const { classParameters } = sections.kubernetes;
   const names = configuredNames(sections);
@@ -67,7 +64,7 @@ function invalid(origin: string, problems: readonly string[]): OperatorError {
 }
 
 /** Finds conflicts between keys that are valid individually. */
-function optionConflicts({ kubernetes }: DecodedSections): readonly KeyProblem[] {
+function optionConflicts({ kubernetes }: DecodedSections): readonly ParameterProblem[] {
   const { connection } = kubernetes;
   const excluding: readonly (readonly [both: boolean, key: string, keys: string])[] = [
     [
@@ -98,7 +95,7 @@ function leaseProblems({
   leaseDurationMs,
   renewDeadlineMs,
   retryPeriodMs,
-}: DecodedSections['kubernetes']['leaderElection']): KeyProblem[] {
+}: DecodedSections['kubernetes']['leaderElection']): ParameterProblem[] {
   const problems = [
     leaseDurationMs < 1_000 && ['lease_duration', 'must be at least 1s'],
     renewDeadlineMs >= leaseDurationMs && ['renew_deadline', 'must be shorter than lease_duration'],
@@ -112,4 +109,18 @@ function leaseProblems({
     const [key = '', problem = ''] = each;
     return [{ key: `kubernetes.leader_election.${key}`, problem }];
   });
+}
+
+/** Reads the configuration file, or returns the defaults if there is none. Throws ERR_CONFIG_INVALID. */
+export function loadOptions(file: string | undefined, overrides?: OptionValues): ParsedOptions {
+  if (file === undefined) return parseWithValues('', 'the default configuration', overrides);
+  return parseWithValues(readText(file), file, overrides);
+}
+
+function readText(file: string): string {
+  try {
+    return decodeText(readFileSync(file));
+  } catch (cause) {
+    throw new OperatorError('ERR_CONFIG_INVALID', `${file} cannot be read: ${messageOf(cause)}`, { cause });
+  }
 }

@@ -5,8 +5,8 @@ import { processLimits } from '../shared/util/process/process-limits.js';
 import { defaultWorkers } from './default-sizes.js';
 import type { OptionsState } from './options-file.js';
 import { inspectorsOf } from './memory-estimate.js';
-import type { Options } from './options.js';
 import { hasReusePort } from '../shared/util/process/reuse-port.js';
+import type { Options } from './schema.js';
 
 /** The source of the Kubernetes objects: a cluster or files. */
 export type Input =

@@ -1,5 +1,6 @@
 import { type StaticDecode, Type } from '@sinclair/typebox';
 
+import type { ClassParameters } from '../control-plane/graph/nodes/class-parameters.js';
 import { sectionSchemas } from '../controls/control-definition.js';
 import { CONTROLS } from '../controls/definitions.js';
 import { section } from '../shared/formats/options/fields.js';
@@ -58,3 +59,9 @@ export const OptionsSchema = section(
 );
 
 export type DecodedSections = StaticDecode<typeof OptionsSchema>;
+
+/** The configuration file, decoded and validated. Times are in ms, sizes in bytes. */
+export interface Options extends DecodedSections {
+  /** The built-in class parameters, overridden by `kubernetes.defaults`. */
+  readonly classDefaults: ClassParameters;
+}

@@ -1,7 +1,8 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-import { isJsonObject, textAt, valueAt, type JsonObject } from '../../src/control-plane/kube/client/json.js';
+import { textAt, valueAt, type JsonObject } from '../../src/control-plane/kube/client/json.js';
+import { isRecord } from '../../src/shared/util/is-record.js';
 import { withStatus } from './kube/memory-api.js';
 import { once } from './until.js';
 
@@ -109,7 +110,7 @@ export class FakeApiServer {
         uid: `uid-${name}`,
         generation: 1,
         ...(namespace === undefined ? {} : { namespace }),
-        ...(isJsonObject(metadata) ? metadata : {}),
+        ...(isRecord(metadata) ? metadata : {}),
         name,
         resourceVersion: String(++this.#version),
       },
@@ -272,14 +273,14 @@ export class FakeApiServer {
     // A rules review is evaluated, not stored.
     if (path.endsWith('/selfsubjectrulesreviews')) reply(response, 201, this.#objects.get(key) ?? {});
     else if (this.#objects.has(key)) refuse(response, 409, 'AlreadyExists', `${key} already exists`);
-    else reply(response, 201, this.put(key, isJsonObject(body) ? body : {}));
+    else reply(response, 201, this.put(key, isRecord(body) ? body : {}));
   }
 
   #update({ method, path, body }: SeenRequest, response: ServerResponse): void {
     const isStatus = path.endsWith('/status');
     const key = isStatus ? path.slice(0, -'/status'.length) : path;
     const before = this.#objects.get(key);
-    if (before === undefined || !isJsonObject(body)) {
+    if (before === undefined || !isRecord(body)) {
       refuse(response, 404, 'NotFound', `${key} not found`);
       return;
     }
@@ -339,7 +340,7 @@ function refuse(response: ServerResponse, code: number, reason: string, message:
 
 function metadataOf(object: JsonObject): JsonObject {
   const metadata = object['metadata'];
-  return isJsonObject(metadata) ? metadata : {};
+  return isRecord(metadata) ? metadata : {};
 }
 
 /** Of a discovery path: `/api/v1` or `/apis/g/v1`. */

@@ -28,8 +28,8 @@ import { HostRecordWriter } from '../../control-plane/status/host-record-writer.
 import { InfrastructureWriter } from '../../control-plane/status/infrastructure-writer.js';
 import { KubeEventSink } from '../../control-plane/status/kube-event-sink.js';
 import { overlayServiceProblems } from '../../control-plane/status/overlay-service-problems.js';
-import type { StatusMetrics } from '../../control-plane/status/status-metrics.js';
 import { objectKey } from '../../control-plane/status/status-key.js';
+import type { StatusMetrics } from '../../control-plane/status/status-write.js';
 import { StatusWriter } from '../../control-plane/status/status-writer.js';
 import { tracedClient } from '../../control-plane/status/traced-client.js';
 import type { Metrics } from '../../shared/telemetry/metrics.js';

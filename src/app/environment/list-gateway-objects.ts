@@ -3,13 +3,14 @@ import { firstValueFrom } from 'rxjs';
 import { FOREIGN_POLICY_RESOURCES } from '../../control-plane/apis/foreign-policy.js';
 import { DEFINITIONS, type Kind } from '../../control-plane/apis/kinds.js';
 import { HttpKubeClient } from '../../control-plane/kube/client/http-kube-client.js';
-import { isJsonObject, type JsonObject, listAt, textAt } from '../../control-plane/kube/client/json.js';
+import { type JsonObject, listAt, textAt } from '../../control-plane/kube/client/json.js';
 import { isStatus } from '../../control-plane/kube/client/kube-api-error.js';
 import { KubeAuthentication } from '../../control-plane/kube/client/kube-authentication.js';
 import type { KubeClient } from '../../control-plane/kube/client/kube-client.js';
 import { type KubeConfigLocation, loadKubeConfig } from '../../control-plane/kube/client/kube-config.js';
 import { KubeListWatch } from '../../control-plane/kube/watch/list-watch.js';
 import { systemClock } from '../../shared/util/async/clock.js';
+import { isRecord } from '../../shared/util/is-record.js';
 import { productVersion } from '../../shared/util/version.js';
 import { isKongAbsent } from '../../control-plane/kube/discovery/discover-group.js';
 
@@ -114,7 +115,7 @@ export async function listGatewayObjects(
       [...new Set(objects.flatMap(configMapPathsOf))].map((path) => ifFound(client.get(path))),
     );
     return {
-      items: [...objects, ...configMaps.filter(isJsonObject)],
+      items: [...objects, ...configMaps.filter(isRecord)],
       lacksKong,
       forbidden: forbidden.sort(),
     };
@@ -152,7 +153,7 @@ async function listBesideTraefik(client: KubeClient, forbidden: string[]): Promi
       }),
     ),
   );
-  return [...objects, ...configMaps.filter(isJsonObject)];
+  return [...objects, ...configMaps.filter(isRecord)];
 }
 
 async function listCore(
@@ -220,7 +221,7 @@ async function list(
     defaultValue: undefined,
   });
   if (!listed) throw new Error(`the list of ${plural} ended without a response`);
-  return listed.items.filter(isJsonObject).map((item) => ({ apiVersion, kind, ...item }));
+  return listed.items.filter(isRecord).map((item) => ({ apiVersion, kind, ...item }));
 }
 
 /** The ConfigMaps with the response bodies and key sets that an object of Envoy Gateway names in a `valueRef`. */

@@ -3,6 +3,7 @@ import { type BehaviorSubject, skip } from 'rxjs';
 
 import { StoringReport } from '../../engine/cache/admin/storing-report.js';
 import { WorkerPool } from '../../engine/runtime/workers/worker-pool.js';
+import type { Options } from '../../options/schema.js';
 import { registerCaches } from '../../shared/telemetry/cache-metrics.js';
 import type { Logger } from '../../shared/telemetry/logger.js';
 import type { PrometheusMetrics } from '../../shared/telemetry/metrics.js';
@@ -10,7 +11,6 @@ import { registerTraffic } from '../../shared/telemetry/traffic-metrics.js';
 import type { Tracing } from '../../shared/telemetry/tracing/tracing.js';
 import { SPANS } from '../../engine/observability/tracing/request-tracing.js';
 import { TOKENS } from '../../control-plane/tokens.js';
-import type { Options } from '../../options/options.js';
 import { registerQueues } from '../../operations/diagnostics/report-queues.js';
 import { registerEndpoints } from '../../operations/diagnostics/report-endpoints.js';
 import { dataPlaneOptions, inspectorOptions, liveOptions, workersOf } from '../../options/run-options.js';

@@ -4,14 +4,15 @@ import { type BehaviorSubject, type Observable, switchMap } from 'rxjs';
 import { RECONCILERS } from '../../../controllers/reconcilers.js';
 import { Aggregator } from '../../control-plane/aggregation/aggregator.js';
 import {
+  CompiledFilters,
   ControlPass,
-  type Translate,
   type ControlPassDependencies,
+  type Translate,
 } from '../../control-plane/aggregation/control-pass.js';
-import { CompiledFilters } from '../../control-plane/aggregation/compiled-filters.js';
 import type { UsageInputs } from '../../control-plane/aggregation/object-usage.js';
 import { FilterCompiler } from '../../engine/scripting/sandbox/filter-compiler.js';
 import { TracedPass } from '../../control-plane/aggregation/traced-pass.js';
+import type { Options } from '../../options/schema.js';
 import type { SpanConsumer } from '../../shared/telemetry/tracing/pass-spans.js';
 import { KINDS } from '../../control-plane/apis/kinds.js';
 import type { ProxyEngine } from '../../shared/ir/proxy-engine.js';
@@ -31,7 +32,6 @@ import type { Libraries } from '../../control-plane/graph/libraries.js';
 import { secretsOf } from '../../control-plane/secrets/default-certificate.js';
 import { NamedSecrets } from '../../control-plane/secrets/named-secrets.js';
 import { watchControls } from '../../options/access-controls/watch-controls.js';
-import type { Options } from '../../options/options.js';
 import type { Input } from '../../options/run-options.js';
 import { resolvingExternalNames } from '../external-names/with-external-names.js';
 import { ExpiryTimer } from '../translation/expiry-timer.js';

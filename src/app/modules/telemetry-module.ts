@@ -1,12 +1,12 @@
 import { ContainerModule } from 'inversify';
 import type { BehaviorSubject } from 'rxjs';
 
+import type { Options } from '../../options/schema.js';
 import { reportDroppedLines } from '../../shared/telemetry/dropped-lines.js';
 import { createLog } from '../../shared/telemetry/logger.js';
 import { PrometheusMetrics } from '../../shared/telemetry/metrics.js';
 import { TOKENS } from '../../control-plane/tokens.js';
 import { systemClock } from '../../shared/util/async/clock.js';
-import type { Options } from '../../options/options.js';
 
 /** Clock, log and metrics. */
 export function telemetryModule(version: string, options$: BehaviorSubject<Options>): ContainerModule {

@@ -1,13 +1,13 @@
 import { type Container, ContainerModule } from 'inversify';
 import type { BehaviorSubject } from 'rxjs';
 
+import type { Options } from '../../options/schema.js';
 import type { SpanConsumer } from '../../shared/telemetry/tracing/pass-spans.js';
 import type { Logger } from '../../shared/telemetry/logger.js';
 import type { PrometheusMetrics } from '../../shared/telemetry/metrics.js';
 import { standardOutput } from '../../shared/telemetry/standard-output.js';
 import { Tracing } from '../../shared/telemetry/tracing/tracing.js';
 import { TOKENS } from '../../control-plane/tokens.js';
-import type { Options } from '../../options/options.js';
 
 /** The tracers of the configuration file. */
 export function tracingModule(version: string, options$: BehaviorSubject<Options>): ContainerModule {

@@ -3,9 +3,12 @@ import type { FileProblem } from '../../control-plane/files/file-problem.js';
 import type { FilesState } from '../../control-plane/files/files-state.js';
 import { describeMissing, isDescribed } from '../../control-plane/files/near-miss.js';
 import { locate } from '../../control-plane/files/tracked-object.js';
-import { claimIngress } from '../../control-plane/ingress/claim-ingress.js';
 import { classNameOf } from '../../control-plane/apis/ingress/ingress.js';
-import { type IngressSettings, NGINX_CONTROLLER } from '../../control-plane/ingress/settings.js';
+import {
+  claimIngress,
+  type IngressSettings,
+  NGINX_CONTROLLER,
+} from '../../control-plane/ingress/settings.js';
 import { remedyOf } from '../../shared/causes/object-problems.js';
 import { editDistance } from '../../shared/util/text/nearest.js';
 

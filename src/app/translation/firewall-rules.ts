@@ -1,4 +1,5 @@
 /** The parts of `validate` and `version` that need ModSecurity. */
+import { loadOptions } from '../../options/parse-options.js';
 import { parseObjectKey } from '../../shared/formats/object-keys.js';
 import { ingressOfRoute } from '../../control-plane/apis/ingress/implied-names.js';
 import { type FileProblem, problemNameOf } from '../../control-plane/files/file-problem.js';
@@ -9,7 +10,6 @@ import { tryLoading } from '../../controls/waf/inspector/inspector-process.js';
 import { type InspectorFiles, withoutPolicy } from '../../controls/waf/inspector/protocol.js';
 import { hasOwnRuleSet, sourceToCheck } from '../../controls/waf/rule-check.js';
 import { DEFAULT_INSPECTOR_OPTIONS } from '../../controls/waf/inspector/inspectors.js';
-import { loadOptions } from '../../options/load-options.js';
 import { messageOf } from '../../shared/util/errors.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 

@@ -3,9 +3,9 @@ import { type Kind, KINDS } from '../../control-plane/apis/kinds.js';
 import type { GraphSettings } from '../../control-plane/graph/settings.js';
 import { translate } from '../../control-plane/translation/translate.js';
 import type { Translation } from '../../control-plane/translation/translation.js';
-import { readUsableControls } from '../../options/access-controls/read-usable-controls.js';
+import { readUsableControls } from '../../options/access-controls/configured-controls.js';
+import type { Options } from '../../options/schema.js';
 import { createLibraries } from './libraries.js';
-import type { Options } from '../../options/options.js';
 import { publishedService } from './published-service.js';
 import { translationSettings } from './translation-settings.js';
 

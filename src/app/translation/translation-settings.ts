@@ -15,6 +15,7 @@ import {
 import type { PemPair, ReservedPort } from '../../control-plane/graph/settings.js';
 import { isNginxController } from '../../control-plane/ingress/settings.js';
 import { logsUpstreams } from '../../engine/observability/access-log/access-log-format.js';
+import type { Options } from '../../options/schema.js';
 import { DEFAULT_LISTENER_SETTINGS, type ListenerSettings } from '../../shared/ir/listener.js';
 import type { Input } from '../../options/run-options.js';
 import type { IngressOptions } from '../../options/sections/ingress.js';
@@ -27,7 +28,6 @@ import { fileChanges } from '../../shared/util/async/file-changes.js';
 import { formatIp, parseIp } from '../../shared/formats/network/ip-range.js';
 import { readDefaultCertificate, watchedFile } from '../../control-plane/secrets/default-certificate.js';
 import { configuredNames } from '../../options/configured-names.js';
-import type { Options } from '../../options/options.js';
 
 /** The certificates that ACME has issued, by hostname. */
 export type AcmeCertificates = ReadonlyMap<string, PemPair>;

@@ -2,7 +2,7 @@ import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { request } from 'node:https';
 
 import { messageOf } from '../../shared/util/errors.js';
-import { isRecord } from '../../shared/util/is-record.js';
+import { parseRecord } from '../../shared/util/is-record.js';
 import { AcmeError } from './acme-error.js';
 
 const TIMEOUT_MS = 30_000;
@@ -62,7 +62,7 @@ export async function sendToCa(
       status: response.statusCode ?? 0,
       headers: response.headers,
       text,
-      json: jsonOf(text),
+      json: parseRecord(text),
       retryAfterMs,
     };
   } catch (error) {
@@ -93,15 +93,6 @@ async function readBody(response: AsyncIterable<Buffer>, { origin }: URL): Promi
     chunks.push(chunk);
   }
   return Buffer.concat(chunks).toString();
-}
-
-function jsonOf(text: string): AcmeResponse['json'] {
-  try {
-    const value: unknown = JSON.parse(text);
-    return isRecord(value) ? value : {};
-  } catch {
-    return {}; // a certificate, or an error page
-  }
 }
 
 function connectionError({ origin }: URL, error: unknown): AcmeError {

@@ -1,3 +1,4 @@
+import { timestamp } from '../../shared/util/text/format-text.js';
 import type { AcmeError } from './acme-error.js';
 
 /** What is known about a hostname. Times are in ms since 1970. */
@@ -72,7 +73,7 @@ export function describeProblem(
   }
   if (failure) {
     const { error, retryAt } = failure;
-    const cause = `${capitalized(error.message)}\n${effect} The next attempt is at ${timeOf(retryAt)}.`;
+    const cause = `${capitalized(error.message)}\n${effect} The next attempt is at ${timestamp(retryAt)}.`;
     return { severity, cause, fix: fixOf(error, ports).replaceAll('HOST', hostname) };
   }
   if (isValid || renewAt > nowMs) return undefined;
@@ -81,7 +82,7 @@ export function describeProblem(
 
 function effectOf(notAfter: number | undefined, isValid: boolean): string {
   if (notAfter === undefined) return 'Clients get a self-signed certificate.';
-  return `The certificate in service ${isValid ? 'is valid until' : 'expired at'} ${timeOf(notAfter)}.`;
+  return `The certificate in service ${isValid ? 'is valid until' : 'expired at'} ${timestamp(notAfter)}.`;
 }
 
 function portFix({ problems }: HttpPorts): string {
@@ -99,8 +100,4 @@ function fixOf({ type }: AcmeError, { open }: HttpPorts): string {
 
 function capitalized(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
-}
-
-function timeOf(ms: number): string {
-  return new Date(ms).toISOString().replace(/\.\d+Z$/, 'Z');
 }

@@ -1,6 +1,6 @@
 /** GKE's BackendConfig has no targets. An annotation of a Service names it. */
 
-import { isRecord } from '../../shared/util/is-record.js';
+import { isRecord, parseRecord } from '../../shared/util/is-record.js';
 import type { KubernetesObject } from './meta.js';
 
 export const BACKEND_CONFIG = 'BackendConfig.cloud.google.com';
@@ -34,14 +34,4 @@ function nameFor({ metadata, spec }: Service, port: number | undefined): string 
   const keys = [spec.ports.find((one) => one.port === port)?.name, port];
   const ofPort = isRecord(ports) ? keys.map((key) => ports[String(key)]) : [];
   return [...ofPort, fallback].find((name) => typeof name === 'string');
-}
-
-/** GKE applies no BackendConfig for an invalid annotation either. */
-function parseRecord(text: string): Readonly<Record<string, unknown>> {
-  try {
-    const value: unknown = JSON.parse(text);
-    return isRecord(value) ? value : {};
-  } catch {
-    return {};
-  }
 }

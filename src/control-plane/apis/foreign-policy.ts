@@ -1,6 +1,6 @@
 /** Reads the policies of other Gateway API implementations, as far as needed to tell what they protect. */
 
-import { isRecord, recordsOf } from '../../shared/util/is-record.js';
+import { isRecord, recordOf, recordsOf } from '../../shared/util/is-record.js';
 import { BACKEND_CONFIG } from './backend-config.js';
 import { GATEWAY_GROUP } from './groups.js';
 import type { LabelSelector } from './label-selector.js';
@@ -280,10 +280,6 @@ function toLabelSelector({ matchLabels, matchExpressions }: Fields): LabelSelect
       values: Array.isArray(values) ? values.map(String) : [],
     })),
   };
-}
-
-function recordOf(value: unknown): Fields {
-  return isRecord(value) ? value : {};
 }
 
 function textsOf(value: unknown): Readonly<Record<string, string>> {

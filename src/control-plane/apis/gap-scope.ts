@@ -13,7 +13,7 @@ type Namespaces = ReadonlySet<unknown>;
 type ParentKind = 'GatewayClass' | 'Gateway' | 'ListenerSet' | 'IngressClass';
 type Parent = readonly [kind: ParentKind, key: string];
 
-const ROUTE_KINDS = ['HTTPRoute', 'GRPCRoute', 'TLSRoute', 'TCPRoute', 'UDPRoute'] as const;
+export const ROUTE_KINDS = ['HTTPRoute', 'GRPCRoute', 'TLSRoute', 'TCPRoute', 'UDPRoute'] as const;
 const HOST_KINDS = ['Gateway', 'ListenerSet', 'HTTPRoute', 'GRPCRoute', 'TLSRoute', 'Ingress'] as const;
 type WithHosts = ObjectsByKind[(typeof HOST_KINDS)[number]];
 

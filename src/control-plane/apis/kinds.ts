@@ -33,14 +33,15 @@ import { backendPorts, boundedMatches, distinctParents, uniqueRuleNames } from '
 import { usableTargets } from './rules/policy-targets.js';
 import type { Rule } from './rules/rule.js';
 import { hostnamesAreNames } from './rules/tls-route.js';
-import { headerOperations, sessionTimes } from './rules/trickster-cache-policy.js';
-import { trafficPolicyProblems } from './rules/trickster-traffic-policy.js';
 import {
   crossOriginHeaders,
+  headerOperations,
   listsOfChoices,
+  sessionTimes,
   settingsGivenOnce,
   statusCodes,
-} from './rules/cache-policy-groups.js';
+} from './rules/trickster-cache-policy.js';
+import { trafficPolicyProblems } from './rules/trickster-traffic-policy.js';
 import type { Described } from './schema.js';
 import type { Shown } from './validation/describe-error.js';
 

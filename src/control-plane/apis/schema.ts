@@ -55,13 +55,12 @@ const LABEL = '[a-z0-9]([-a-z0-9]*[a-z0-9])?';
 const SUBDOMAIN = `${LABEL}(\\.${LABEL})*`;
 const TOKEN = "^[A-Za-z0-9!#$%&'*+\\-.^_\\x60|~]+$";
 
-export function subdomain(options: { readonly default?: string } = {}) {
+export function subdomain() {
   return Type.String({
     minLength: 1,
     maxLength: 253,
     pattern: `^${SUBDOMAIN}$`,
     form: 'a lower-case DNS name such as "shop.example.com"',
-    ...options,
   });
 }
 

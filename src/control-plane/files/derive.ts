@@ -1,9 +1,8 @@
 import { type AnyObject, isOfKind } from '../apis/objects.js';
 import { parseObject } from '../apis/validate.js';
-import { objectKey } from './object-key.js';
 import { isAnnotated, serviceSlices } from './service-endpoints.js';
 import { follow, type TrackedObject } from './tracked-object.js';
-import type { ReadObject } from './read-object.js';
+import { objectKey, type ReadObject } from './read-object.js';
 
 /** What an API server and its controllers would have added to the objects of the files. */
 export interface Derived {

@@ -1,6 +1,8 @@
 /** File system calls for paths that may vanish at any time. */
 import { lstatSync, realpathSync, statSync, type Stats } from 'node:fs';
 
+import { hasCode } from '../../shared/util/errors.js';
+
 /** Returns the stats of a link's target, or undefined if it is missing or inaccessible. */
 export function statOf(path: string): Stats | undefined {
   try {
@@ -39,5 +41,5 @@ export function realPathOf(directory: string): string | undefined {
 }
 
 export function isNotFound(error: unknown): boolean {
-  return error instanceof Error && 'code' in error && (error.code === 'ENOENT' || error.code === 'ENOTDIR');
+  return hasCode(error, 'ENOENT') || hasCode(error, 'ENOTDIR');
 }

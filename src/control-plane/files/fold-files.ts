@@ -79,7 +79,10 @@ export function foldAllFiles(
     derived,
     problems:
       problems.length === 0 && before.problems.length === 0 ? before.problems : sortProblems(problems),
-    cluster: toCluster(before, Map.groupBy([...objects.values(), ...derived.objects.values()], kindOf)),
+    cluster: toCluster(
+      before,
+      Map.groupBy([...objects.values(), ...derived.objects.values()], ({ object }) => object.kind),
+    ),
   };
 }
 
@@ -93,10 +96,6 @@ function standIn(
   const { key } = found.read;
   const held = objects.get(key);
   if (!held || held.found.read.standsIn) objects.set(key, follow(before.objects.get(key), found, undatedAt));
-}
-
-function kindOf({ object }: TrackedObject): Kind {
-  return object.kind;
 }
 
 /** Sorts by file name, because the first description of an object wins. Files that appear deleted come last. */

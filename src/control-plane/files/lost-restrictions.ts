@@ -3,7 +3,7 @@ import { usesDefaultGateways } from '../apis/gateway/default-gateways.js';
 import { KINDS } from '../apis/kinds.js';
 import { type FileProblem, problemNameOf } from './file-problem.js';
 import type { FilesState } from './files-state.js';
-import { DEFAULT_NAMESPACE, objectKey } from './object-key.js';
+import { DEFAULT_NAMESPACE, objectKey } from './read-object.js';
 import { hasAccessControl, objectRestricts, resembles } from './restrictions.js';
 
 /** The problems that may open a route if there is no last valid version to serve, as at the start. */

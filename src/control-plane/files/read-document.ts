@@ -9,7 +9,6 @@ import { type FieldProblem, itemPath } from '../apis/validation/field-problem.js
 import { textAt } from '../kube/client/json.js';
 import { type FileProblem, problemNameOf } from './file-problem.js';
 import { identify, NO_OBJECT, type RawObject } from './identify.js';
-import { DEFAULT_NAMESPACE, objectKey } from './object-key.js';
 import { type ParsedDocument, parseDocuments, segmentsOf } from './parse-document.js';
 import {
   emptyRestrictions,
@@ -24,7 +23,7 @@ import { remedyOf } from '../../shared/causes/object-problems.js';
 import { endpointProblems } from './service-endpoints.js';
 import { misspelledAnnotations } from './misspelled-annotations.js';
 import { unrelatedKindOf } from './unrelated-document.js';
-import type { ReadObject } from './read-object.js';
+import { DEFAULT_NAMESPACE, objectKey, type ReadObject } from './read-object.js';
 
 /** The contents of a document, valid or not. Line numbers refer to the document. */
 export interface DocumentReading {
@@ -174,9 +173,9 @@ function readValue(
 }
 
 /** Returns the items of a List, or of a typed list from the API (`HTTPRouteList`), whose items omit their kind. */
-export function itemsOf({ kind, apiVersion, items: given }: RawObject): readonly unknown[] | undefined {
-  if (!Array.isArray(given) || typeof kind !== 'string' || !kind.endsWith('List')) return undefined;
-  const items: readonly unknown[] = given;
+export function itemsOf({ kind, apiVersion, items: listed }: RawObject): readonly unknown[] | undefined {
+  if (!Array.isArray(listed) || typeof kind !== 'string' || !kind.endsWith('List')) return undefined;
+  const items: readonly unknown[] = listed;
   if (kind === 'List') return items;
   const each = { apiVersion, kind: kind.slice(0, -'List'.length) };
   return items.map((item) => (isRecord(item) ? { ...each, ...item } : item));
@@ -379,8 +378,8 @@ function closingPolicy(raw: RawObject, problems: readonly FieldProblem[]): AnyOb
 const firstField = ([first]: readonly FieldProblem[]): string => first?.path ?? '';
 
 /** Returns each target that has a kind and a name. Its other fields may be the reason why the policy is invalid. */
-function usableTargets(given: unknown): readonly object[] {
-  const targets: readonly unknown[] = Array.isArray(given) ? given : [given];
+function usableTargets(listed: unknown): readonly object[] {
+  const targets: readonly unknown[] = Array.isArray(listed) ? listed : [listed];
   return targets.filter(isNamedTarget).map(({ kind, name, sectionName }) => ({
     kind,
     name,

@@ -4,8 +4,7 @@ import { impliedName } from '../apis/ingress/implied-names.js';
 import { parseObject } from '../apis/validate.js';
 import { fieldPath, type FieldProblem } from '../apis/validation/field-problem.js';
 import { parseIp } from '../../shared/formats/network/ip-range.js';
-import { objectKey } from './object-key.js';
-import type { ReadObject } from './read-object.js';
+import { objectKey, type ReadObject } from './read-object.js';
 
 /** `host:port`, several separated by commas; `name=host:port` is for the Service's port of that name only. */
 export const ENDPOINT_ANNOTATION = 'trickstercache.org/endpoint';

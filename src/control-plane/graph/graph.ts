@@ -1,13 +1,11 @@
 import type { Condition } from '../apis/meta.js';
 import type { AddressOutcome } from './addresses/address-outcome.js';
 import type { XBackendNode } from './nodes/backend-node.js';
-import type { ClassNode } from './nodes/class-node.js';
-import type { GatewayNode } from './nodes/gateway-node.js';
+import type { ClassNode, GatewayNode } from './nodes/gateway-node.js';
 import type { ServedUses } from './conflicts/host-ranks.js';
 import type { HostRecord } from './conflicts/host-record.js';
 import type { Verdict } from './conflicts/listener-conflicts.js';
-import type { ListenerNode } from './nodes/listener-node.js';
-import type { ListenerSetNode } from './nodes/listener-set-node.js';
+import type { ListenerNode, ListenerSetNode } from './nodes/listener-node.js';
 import type { UnappliedPolicy } from './policies/foreign/foreign-restrictions.js';
 import type { Policies } from './policies/policies.js';
 import type { ResolvedRoute } from './nodes/route.js';

@@ -10,7 +10,7 @@ import type { IngressBackend } from '../apis/ingress/index.js';
 import { GATEWAY_GROUP } from '../apis/groups.js';
 import { isPermitted } from '../graph/references/reference-grant.js';
 import { servicePortOf } from './backend-reference.js';
-import type { Canary } from './canary.js';
+import type { Canary } from './ingress-hosts.js';
 import type { ServedIngress } from './served-ingress.js';
 import type { Services } from './tracked-objects.js';
 
@@ -85,7 +85,7 @@ function declaresTls(port: ServicePort | undefined): boolean {
   return hints.some((hint) => /^(?:https|grpcs|tls|8?443)(?:-|$)/i.test(String(hint)));
 }
 
-function pathsOf({ hosts }: Member): Member['hosts'][number]['paths'] {
+export function pathsOf({ hosts }: Member): Member['hosts'][number]['paths'] {
   return hosts.flatMap(({ paths }) => paths);
 }
 

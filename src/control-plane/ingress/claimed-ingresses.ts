@@ -10,13 +10,12 @@ import { changedKeys } from '../../shared/util/collections/differences.js';
 import { readFlag } from './annotations/annotation-reader.js';
 import type { KnownNames, ReadingContext } from './annotations/dialect.js';
 import { readFeatures } from './annotations/read-features.js';
-import { type IngressClaim, claimIngress } from './claim-ingress.js';
 import { tlsWithoutSecret } from './default-certificate.js';
 import { hostsOf } from './ingress-hosts.js';
 import { isAssumed } from './migrate/classes-in-files.js';
 import { nginxDefaults } from './nginx-defaults.js';
 import type { ServedIngress } from './served-ingress.js';
-import { type IngressSettings, isNginxController } from './settings.js';
+import { claimIngress, type IngressClaim, type IngressSettings, isNginxController } from './settings.js';
 
 export interface ClaimedIngress extends IngressClaim, ServedIngress {
   readonly key: string;

@@ -10,11 +10,16 @@
  * // out: a GatewayClass and a Gateway for the class, a ListenerSet for the namespace shop,
  * //      HTTPRoutes for a.test over HTTPS and HTTP, and a TricksterTrafficPolicy with the rate limit
  */
+import { parseNamespacedName } from '../../shared/formats/object-keys.js';
+import { collect } from '../../shared/util/collections/collections.js';
 import { type ClusterSnapshot, withForeignPolicies } from '../apis/cluster-snapshot.js';
 import type { ConfigMap } from '../apis/core/config-map.js';
 import type { Secret } from '../apis/core/secret.js';
 import type { Service } from '../apis/core/service.js';
 import { type ForeignPolicy, isBackendConfig } from '../apis/foreign-policy.js';
+import type { ReferenceGrant } from '../apis/gateway/reference-grant.js';
+import { GATEWAY_GROUP } from '../apis/groups.js';
+import { impliedName } from '../apis/ingress/implied-names.js';
 import { keyOf } from '../apis/meta.js';
 import { GenerationCache, sameItems, StableValues } from '../graph/memory/memo.js';
 import type { PlannedEvent } from '../planning/events.js';
@@ -24,14 +29,13 @@ import type { KnownNames } from './annotations/dialect.js';
 import { annotationPolicies, withForeignRestrictions } from './annotations/unapplied-annotations.js';
 import { withAuthServices } from './auth-services.js';
 import { backendConfigPolicies } from './backend-configs.js';
-import { withCanaries } from './canaries.js';
+import { IdleCanaries, withCanaries } from './canaries.js';
 import { type ClaimedIngress, ClaimedIngresses } from './claimed-ingresses.js';
 import { withClientCertificates } from './client-certificates.js';
 import { copiedSecrets } from './copied-secrets.js';
 import { grantForDefault } from './default-certificate.js';
 import { withErrorServices } from './error-services.js';
 import { hostUses } from './host-uses.js';
-import { IdleCanaries } from './idle-canaries.js';
 import { ignoredSettingEvents } from './ignored-settings.js';
 import { impliedBackendTls } from './implied-backend-tls.js';
 import { withClientValidation, authoritiesOf, authorityGrants } from './implied-client-certificates.js';
@@ -39,16 +43,15 @@ import { impliedClass, impliedGateway } from './implied-listeners.js';
 import { type ImpliedObject, ImpliedObjects } from './implied-objects.js';
 import { impliedPassthrough } from './implied-passthrough.js';
 import { impliedBodyLimit, impliedHeaders } from './implied-policies.js';
-import { withMissingCertificates } from './missing-certificates.js';
 import { type CertificateNames, NamespaceExpander, type ExpandedNamespace } from './namespace-expander.js';
 import { withOtherNames } from './other-names.js';
 import { withOverrides } from './overridden-annotations.js';
-import { serviceGrants } from './service-grants.js';
+import type { ServedIngress } from './served-ingress.js';
 import type { IngressSettings } from './settings.js';
 import { HostSnippets } from './snippets/host-snippets.js';
 import { classForStreams, streamServices } from './stream-services.js';
 import { ignoredCertificateEvents } from './tls-warnings.js';
-import { TrackedObjects } from './tracked-objects.js';
+import { type Secrets, TrackedObjects } from './tracked-objects.js';
 import { routedCanaryPorts } from './canary-tls.js';
 import { withSharedAffinity } from './shared-affinity.js';
 
@@ -267,4 +270,51 @@ function isCurrent({ services, secrets, configMaps }: Tracked, cluster: ClusterS
     secrets.areSameIn(cluster.Secret) &&
     configMaps.areSameIn(cluster.ConfigMap)
   );
+}
+
+/** As in ingress-nginx, a host has the default certificate until its own Secret exists, for example during issuance. */
+function withMissingCertificates(
+  members: readonly ClaimedIngress[],
+  secrets: Secrets,
+): readonly ClaimedIngress[] {
+  return members.map((member) => {
+    const { ingress, supportsNginx, defaultCertificate, features } = member;
+    if (!supportsNginx || defaultCertificate === undefined || features.passesTls === true) return member;
+    const missingSecrets = collect(ingress.spec.tls ?? [], ({ secretName }) =>
+      secretName === undefined || secrets.has(`${ingress.metadata.namespace}/${secretName}`)
+        ? []
+        : [secretName],
+    );
+    return missingSecrets.length === 0 ? member : { ...member, missingSecrets };
+  });
+}
+
+/**
+ * Builds the ReferenceGrants that let an Ingress's implied policy call Services of other namespaces. The
+ * operator, or a ReferenceGrant for Ingresses, has already allowed these calls.
+ *
+ * @example
+ * // in:  an Ingress in shop whose auth-url may call the Service auth/login
+ * // out: ReferenceGrant auth/ingress:shop:service:login, from the TricksterTrafficPolicies of shop
+ */
+function serviceGrants({ ingress: { metadata }, features }: ServedIngress): readonly ReferenceGrant[] {
+  const keys = [features.errorService?.key, features.grantedAuthService, ...(features.grantedServices ?? [])];
+  return collect(keys, (key): readonly ReferenceGrant[] => {
+    if (key === undefined) return [];
+    const { namespace, name } = parseNamespacedName(key);
+    if (namespace === metadata.namespace) return [];
+    return [
+      {
+        apiVersion: `${GATEWAY_GROUP}/v1`,
+        kind: 'ReferenceGrant',
+        metadata: { namespace, name: impliedName(`${metadata.namespace}:service:${name}`) },
+        spec: {
+          from: [
+            { group: 'trickstercache.org', kind: 'TricksterTrafficPolicy', namespace: metadata.namespace },
+          ],
+          to: [{ group: '', kind: 'Service', name }],
+        },
+      },
+    ];
+  });
 }

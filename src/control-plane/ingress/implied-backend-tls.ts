@@ -9,9 +9,8 @@ import { CLIENT_CERTIFICATE, UNVERIFIED } from '../graph/policies/backend-tls-op
 import type { BackendTlsFeatures, IngressFeatures } from './annotations/ingress-features.js';
 import type { Services } from './tracked-objects.js';
 import { servicePortOf } from './backend-reference.js';
-import type { Canary } from './canary.js';
 import { type CanaryTlsInputs, inheritingCanaries } from './canary-tls.js';
-import type { IngressHost } from './ingress-hosts.js';
+import type { Canary, IngressHost } from './ingress-hosts.js';
 
 interface TlsUser {
   readonly ingress: Ingress;

@@ -1,6 +1,5 @@
-import { parseNamespacedName } from '../../shared/formats/object-keys.js';
-import type { Gateway } from '../apis/gateway/index.js';
-import type { ReferenceGrant } from '../apis/gateway/reference-grant.js';
+import { type NamespacedName, parseNamespacedName } from '../../shared/formats/object-keys.js';
+import type { Gateway, ReferenceGrant } from '../apis/gateway/index.js';
 import { GATEWAY_GROUP } from '../apis/groups.js';
 import { GATEWAY_NAMESPACE, impliedName } from '../apis/ingress/implied-names.js';
 import type { TricksterTrafficPolicy } from '../apis/policy/traffic/trickster-traffic-policy.js';
@@ -28,13 +27,8 @@ export function certificatePolicies({
   }));
 }
 
-interface Authority {
-  readonly namespace: string;
-  readonly name: string;
-}
-
 /** The CA Secrets that the Ingresses of a class refer to. */
-export function authoritiesOf(ofClass: readonly ServedIngress[]): readonly Authority[] {
+export function authoritiesOf(ofClass: readonly ServedIngress[]): readonly NamespacedName[] {
   const keys = ofClass.flatMap(({ ingress, certificateGuards = [] }) =>
     certificateGuards.flatMap(({ caFrom }) =>
       caFrom ? [`${ingress.metadata.namespace}/${caFrom.name}`] : [],
@@ -44,7 +38,7 @@ export function authoritiesOf(ofClass: readonly ServedIngress[]): readonly Autho
 }
 
 /** The port requests a certificate from every client but requires none. The policies of each Ingress verify it. */
-export function withClientValidation(gateway: Gateway, authorities: readonly Authority[]): Gateway {
+export function withClientValidation(gateway: Gateway, authorities: readonly NamespacedName[]): Gateway {
   if (authorities.length === 0) return gateway;
   const caCertificateRefs = authorities.map((one) => ({ group: '', kind: 'Secret', ...one }));
   const validation = { mode: 'AllowInsecureFallback', caCertificateRefs } as const;
@@ -60,7 +54,7 @@ export function withClientValidation(gateway: Gateway, authorities: readonly Aut
  */
 export function authorityGrants(
   { metadata }: Gateway,
-  authorities: readonly Authority[],
+  authorities: readonly NamespacedName[],
 ): readonly ReferenceGrant[] {
   return authorities.map(({ namespace, name }) => ({
     apiVersion: `${GATEWAY_GROUP}/v1`,

@@ -3,11 +3,10 @@ import type { Gateway, GatewayClass, Listener, ListenerSet } from '../apis/gatew
 import { GATEWAY_GROUP } from '../apis/groups.js';
 import type { Ingress } from '../apis/ingress/index.js';
 import type { TlsOptions } from '../graph/references/tls-options.js';
-import type { IngressClaim } from './claim-ingress.js';
 import { GATEWAY_NAMESPACE, impliedName } from '../apis/ingress/implied-names.js';
 import { isSolverHost } from './ingress-hosts.js';
 import { type ServedIngress, servesUnknownHosts } from './served-ingress.js';
-import type { IngressSettings } from './settings.js';
+import type { IngressClaim, IngressSettings } from './settings.js';
 
 const API_VERSION = `${GATEWAY_GROUP}/v1`;
 
@@ -77,9 +76,7 @@ export function certificatesOf(
 ): CertificatesByHost {
   const secrets = new Map<string, Set<string>>();
   for (const [host, secret] of ingresses.flatMap((one) => certificatePairs(one, defaultCertificate))) {
-    const known = secrets.get(host);
-    if (known) known.add(secret);
-    else secrets.set(host, new Set([secret]));
+    secrets.set(host, (secrets.get(host) ?? new Set<string>()).add(secret));
   }
   return new Map([...secrets].map(([host, names]) => [host, [...names]]));
 }

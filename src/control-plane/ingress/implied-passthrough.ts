@@ -1,5 +1,4 @@
-import type { ListenerSet } from '../apis/gateway/index.js';
-import type { TlsRoute } from '../apis/gateway/stream-route.js';
+import type { ListenerSet, TlsRoute } from '../apis/gateway/index.js';
 import { GATEWAY_GROUP } from '../apis/groups.js';
 import { GATEWAY_NAMESPACE, routeNameOf } from '../apis/ingress/implied-names.js';
 import { toBackendRef } from './backend-reference.js';

@@ -1,8 +1,7 @@
 import { ROUTE_VARIABLE } from './annotations/nginx/request-variables.js';
 import type { Service } from '../apis/core/index.js';
-import type { HttpRouteFilter } from '../apis/gateway/http-filter.js';
 import type { HttpHeaderMatch } from '../apis/gateway/http-route.js';
-import type { HttpBackendRef, HttpRoute, HttpRouteRule } from '../apis/gateway/index.js';
+import type { HttpBackendRef, HttpRoute, HttpRouteFilter, HttpRouteRule } from '../apis/gateway/index.js';
 import type { ParentRef } from '../apis/gateway/references.js';
 import { GATEWAY_GROUP, TRICKSTER_GROUP } from '../apis/groups.js';
 import {
@@ -19,9 +18,8 @@ import type { CanaryFeatures, HttpsRedirect, IngressFeatures } from './annotatio
 import { joinFilters } from './annotations/join-filters.js';
 import { toBackendRef, upstreamNameOf } from './backend-reference.js';
 import { hasSessions } from './canaries.js';
-import type { Canary } from './canary.js';
 import { listenerNameOf } from './implied-listeners.js';
-import { type IngressHost, wildcardKindsOf } from './ingress-hosts.js';
+import { type Canary, type IngressHost, wildcardKindsOf } from './ingress-hosts.js';
 import { rewriteOf, redirectedPathOf, toPathMatch } from './path-match.js';
 import type { PathContext } from './path-match.js';
 import { withoutQuery } from './annotations/nginx/redirects.js';
@@ -180,20 +178,20 @@ function rulesOf(parts: RouteParts): readonly HttpRouteRule[] {
   const root = locationOf({ path: '/', backend: {} }, parts);
   if (parts.unmatchedBackends) rules.push({ ...toUnmatchedRule(parts.unmatchedBackends, parts), ...root });
   else if (host.hasSnippetRoot === true) rules.push({ matches: EVERY_PATH, ...root });
-  const top = host.paths.find(({ path }) => path === '/');
+  const rootPath = host.paths.find(({ path }) => path === '/');
   if (features.appRoot !== undefined)
     rules.push({
       ...toPathRedirect('/', withoutQuery(features.appRoot), 302),
-      ...(top ? locationOf(top, parts) : root),
+      ...(rootPath ? locationOf(rootPath, parts) : root),
     });
-  const bare = new Map<string, HttpRouteRule>();
+  const slashRedirects = new Map<string, HttpRouteRule>();
   for (const path of host.paths) {
     const from = redirectedPathOf(path, features, parts.contextOf(path.path));
     if (from !== undefined)
-      bare.set(from, { ...toPathRedirect(from, `${from}/`, 301), ...locationOf(path, parts) });
+      slashRedirects.set(from, { ...toPathRedirect(from, `${from}/`, 301), ...locationOf(path, parts) });
   }
   // Header matches give the canary rules precedence. Appending them keeps the indexes of the other rules.
-  return [...rules, ...chosen, ...bare.values()];
+  return [...rules, ...chosen, ...slashRedirects.values()];
 }
 
 function toRoute(
@@ -345,14 +343,14 @@ function withCanary(
   const main = rule.backendRefs ?? [];
   const shared = [...main.map((ref) => ({ ...ref, weight: total - weight })), { ...backend, weight }];
   const { location } = rule;
-  const marked = location && {
+  const canaryLocation = location && {
     location: { ...location, canary: upstreamNameOf(location.namespace, canary.backend) },
   };
   return {
-    rule: isListed ? { ...rule, ...marked, backendRefs: shared } : rule,
+    rule: isListed ? { ...rule, ...canaryLocation, backendRefs: shared } : rule,
     chosen: choicesOf(canary).map(({ header, isCanary }) => ({
       ...rule,
-      ...(isCanary && marked),
+      ...(isCanary && canaryLocation),
       matches: rule.matches.map((match) => ({ ...match, headers: [...(match.headers ?? []), header] })),
       backendRefs: isCanary ? [backend] : main,
     })),

@@ -1,7 +1,14 @@
 import { CHALLENGE_PREFIX, type WildcardKind } from '../apis/ingress/implied-names.js';
-import type { Canary } from './canary.js';
-import type { Ingress, IngressPath } from '../apis/ingress/index.js';
+import type { Ingress, IngressBackend, IngressPath } from '../apis/ingress/index.js';
 import type { WithAffinityCookie } from '../apis/ingress/implied-names.js';
+import type { CanaryFeatures } from './annotations/ingress-features.js';
+
+/** Another backend that gets some of the requests for a path. */
+export interface Canary extends CanaryFeatures {
+  readonly backend: IngressBackend;
+  /** False if the canary must get no requests at all. Otherwise its sessions stay at weight 0. */
+  readonly keepsSessions: boolean;
+}
 
 /** The paths of an Ingress on one host. `''` is every host. */
 export interface IngressHost {

@@ -2,7 +2,7 @@ import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { Libraries } from '../graph/libraries.js';
 import { certificateNamesOf } from '../graph/references/certificate-secret.js';
 import { Memo } from '../graph/memory/memo.js';
-import type { PlannedStatuses } from '../planning/plan-statuses.js';
+import type { PlannedStatuses } from '../planning/plan-policy-statuses.js';
 import type { SnippetSupport } from '../snippets/vocabulary.js';
 import type { KnownNames } from './annotations/dialect.js';
 import { keyOfDefault, SecretsWithDefault, type DefaultCertificate } from './default-certificate.js';

@@ -1,5 +1,4 @@
-import type { Service } from '../apis/core/index.js';
-import type { Secret } from '../apis/core/secret.js';
+import type { Secret, Service } from '../apis/core/index.js';
 import type { HttpRoute, ListenerSet } from '../apis/gateway/index.js';
 import { compareAge, createdAtOf } from '../graph/conflicts/precedence.js';
 import { type Lookup, type Recorded, renew, viewOf, type Views } from '../graph/memory/lookup.js';

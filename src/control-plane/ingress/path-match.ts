@@ -1,5 +1,4 @@
-import type { HttpRouteFilter } from '../apis/gateway/http-filter.js';
-import type { HttpPathMatch } from '../apis/gateway/index.js';
+import type { HttpPathMatch, HttpRouteFilter } from '../apis/gateway/index.js';
 import type { IngressPath } from '../apis/ingress/index.js';
 import { isUnsupported } from '../apis/unsupported-value.js';
 import { textPrefixPattern } from '../../shared/formats/http/text-prefix.js';

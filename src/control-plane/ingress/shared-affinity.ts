@@ -1,4 +1,5 @@
 import type { IngressPath } from '../apis/ingress/index.js';
+import { pathsOf } from './canary-tls.js';
 import type { ServedIngress } from './served-ingress.js';
 
 /**
@@ -31,10 +32,6 @@ function followsOthers({ features: { nginxMode, cache, traffic } }: ServedIngres
   return (
     nginxMode !== undefined && cache?.sticky === undefined && traffic?.backends?.balancing?.key === undefined
   );
-}
-
-function pathsOf({ hosts }: ServedIngress): readonly IngressPath[] {
-  return hosts.flatMap(({ paths }) => paths);
 }
 
 function serviceKeyOf({ className, ingress }: ServedIngress, { backend: { service } }: IngressPath): string {

@@ -11,10 +11,9 @@ import type { IngressClass } from '../apis/ingress/ingress-class.js';
 import { objectRefOf } from '../apis/object-ref.js';
 import { type PlannedEvent, warning } from '../planning/events.js';
 import { sortedBy } from '../../shared/util/collections/collections.js';
-import type { IngressClaim } from './claim-ingress.js';
 import type { ImpliedObject } from './implied-objects.js';
 import { POLICY_API_VERSION } from './implied-policies.js';
-import { type IngressSettings, isNginxController } from './settings.js';
+import { type IngressClaim, type IngressSettings, isNginxController } from './settings.js';
 import type { ConfigMaps, Services } from './tracked-objects.js';
 
 /** The objects for the `tcp-services` and `udp-services` ConfigMaps, and the entries that cannot be served. */

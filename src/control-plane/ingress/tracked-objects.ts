@@ -1,5 +1,4 @@
-import type { ConfigMap, Service } from '../apis/core/index.js';
-import type { Secret } from '../apis/core/secret.js';
+import type { ConfigMap, Secret, Service } from '../apis/core/index.js';
 import { changedKeys } from '../../shared/util/collections/differences.js';
 
 /** Finds Services by `namespace/name`. */

@@ -3,7 +3,7 @@ import { compareText } from '../../shared/util/collections/collections.js';
 import { listDifference, type ListDifference } from '../../shared/util/collections/differences.js';
 import { firstIndex, type List, spliceList, toArray } from '../../shared/util/collections/list.js';
 import type { PlannedEvent } from './events.js';
-import { compareObjects } from './plan-order.js';
+import { compareObjects } from './status-plan.js';
 
 const NONE: readonly PlannedEvent[] = [];
 

@@ -1,4 +1,5 @@
 import { detailed, joinMessages, type Message, problemsIn } from '../../shared/causes/problem-message.js';
+import { appendTo } from '../../shared/util/collections/collections.js';
 import { changedKeys } from '../../shared/util/collections/differences.js';
 import type { List } from '../../shared/util/collections/list.js';
 import { updateSorted } from '../../shared/util/collections/update-sorted.js';
@@ -27,12 +28,12 @@ import type { TricksterTrafficNode } from '../graph/policies/trickster-traffic/t
 import { EventSet } from './event-set.js';
 import { type PlannedEvent, warning } from './events.js';
 import { JoinedMaps } from '../../shared/util/collections/joined-maps.js';
-import { gatewayAncestor } from './gateway-ancestor.js';
-import { keyOfRef } from './objects-of-others.js';
+import { keyOfRef } from './unused-objects.js';
 import {
   cachePolicyAncestors,
   type CacheReachRows,
   entryForEach,
+  gatewayAncestor,
   policyEvents,
   type ReachRows,
 } from './policy-statuses.js';
@@ -56,7 +57,7 @@ interface InstallationRows {
   /** Has the key `others` if the cluster has further installations of this gateway. */
   readonly installations: true;
   /** Has the keys of the objects that this installation does not use. */
-  readonly ofOthers: true;
+  readonly unused: true;
 }
 
 const OTHERS: ReadonlyMap<string, true> = new Map([['others', true]]);
@@ -67,7 +68,7 @@ interface PlannedPolicy {
   readonly events: readonly PlannedEvent[];
 }
 
-interface PlannedPolicies {
+export interface PlannedStatuses {
   readonly statuses: List<PlannedStatus>;
   readonly events: readonly PlannedEvent[];
 }
@@ -81,14 +82,14 @@ export class PolicyStatusPlanner {
     AttachedPolicy<CachePolicyNode>,
     PlannedPolicy
   >((policy, reach) =>
-    planOwnPart(policy.node, cachePolicyAncestors(policy, reach, this.#controllerName), reach),
+    planForInstallation(policy.node, cachePolicyAncestors(policy, reach, this.#controllerName), reach),
   );
   readonly #traffic = new DerivedMap<
     TrafficRows & InstallationRows,
     AttachedPolicy<TricksterTrafficNode>,
     PlannedPolicy
   >((policy, reach) =>
-    planOwnPart(policy.node, tricksterTrafficAncestors(policy, reach, this.#controllerName), reach),
+    planForInstallation(policy.node, tricksterTrafficAncestors(policy, reach, this.#controllerName), reach),
   );
   readonly #reachedBackends = new JoinedMaps<true>();
   #streamListeners: ReadonlyMap<string, string> = new Map();
@@ -108,8 +109,8 @@ export class PolicyStatusPlanner {
   plan(
     graph: Graph,
     calledTargets: readonly string[],
-    ofOthers: ReadonlyMap<string, true>,
-  ): readonly PlannedPolicies[] {
+    unused: ReadonlyMap<string, true>,
+  ): readonly PlannedStatuses[] {
     const { policies, backends: xbackends, hasOtherInstallations } = graph;
     const { cache, cacheReach, tricksterTraffic: traffic } = policies;
     const called = calledTargets.filter((key) => policies.backends.byTarget.has(key));
@@ -126,7 +127,7 @@ export class PolicyStatusPlanner {
           backends,
           byTarget: cache.byTarget,
           installations,
-          ofOthers,
+          unused,
         }),
       ),
       this.#lists.traffic.of(
@@ -140,7 +141,7 @@ export class PolicyStatusPlanner {
             streamListenersOf(graph),
           )),
           installations,
-          ofOthers,
+          unused,
         }),
       ),
       this.#lists.backends.of(this.#planBackends(xbackends, policies)),
@@ -198,16 +199,15 @@ export class PolicyStatusPlanner {
 }
 
 /** A target that this installation does not serve is no mistake if another one may serve it. */
-function planOwnPart(
+function planForInstallation(
   node: CachePolicyNode | TricksterTrafficNode,
   entries: readonly AncestorStatus[],
   rows: Lookup<InstallationRows>,
 ): PlannedPolicy {
   if (!rows.find('installations', 'others')) return planPolicy(node, entries);
-  if (rows.find('ofOthers', keyOfRef(node.ref))) return planPolicy({ ...node, ineffective: [] }, []);
+  if (rows.find('unused', keyOfRef(node.ref))) return planPolicy({ ...node, ineffective: [] }, []);
   const isOwn = ({ ancestorRef, conditions }: AncestorStatus): boolean =>
-    !rows.find('ofOthers', keyOfRef(ancestorRef)) &&
-    conditions.every(({ reason }) => reason !== 'NotClaimed');
+    !rows.find('unused', keyOfRef(ancestorRef)) && conditions.every(({ reason }) => reason !== 'NotClaimed');
   return planPolicy(node, entries.filter(isOwn));
 }
 
@@ -242,7 +242,7 @@ class PolicyList {
   #planned: ReadonlyMap<string, PlannedPolicy> = new Map();
   #statuses: List<PlannedStatus> = [];
 
-  of(planned: ReadonlyMap<string, PlannedPolicy>): PlannedPolicies {
+  of(planned: ReadonlyMap<string, PlannedPolicy>): PlannedStatuses {
     const changes = new Map<string, PlannedStatus | undefined>();
     for (const id of changedKeys(this.#planned, planned)) {
       const { status, events } = planned.get(id) ?? {};
@@ -385,9 +385,7 @@ function backendTlsAncestors(
   const byGateway = new Map<string, BackendTlsTarget[]>();
   for (const target of node.targets) {
     for (const gateway of use.gatewaysOf(target.service, target.sectionName)) {
-      const targets = byGateway.get(gateway);
-      if (targets) targets.push(target);
-      else byGateway.set(gateway, [target]);
+      appendTo(byGateway, gateway, target);
     }
   }
   return [...byGateway.keys()].sort().map((gateway) => {

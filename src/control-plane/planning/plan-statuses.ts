@@ -15,7 +15,7 @@ import { GraphCaches } from '../graph/memory/graph-caches.js';
 import { JoinedLists } from '../graph/memory/joined-lists.js';
 import { Memo } from '../graph/memory/memo.js';
 import { reuseMap } from '../graph/memory/reuse-map.js';
-import type { ClassNode } from '../graph/nodes/class-node.js';
+import type { ClassNode } from '../graph/nodes/gateway-node.js';
 import type { ResolvedRoute } from '../graph/nodes/route.js';
 import type { TricksterFilterNode } from '../graph/nodes/trickster-filter-node.js';
 import type { TrafficPolicyNode } from '../graph/policies/traffic-policy.js';
@@ -23,20 +23,13 @@ import type { GraphSettings } from '../graph/settings.js';
 import { EventSet } from './event-set.js';
 import type { PlannedEvent } from './events.js';
 import { gatewayConditionsOf, listenerStatusOf, scopeOf } from './gateway-status.js';
-import { keyOfRef, objectsOfOthers } from './objects-of-others.js';
+import { keyOfRef, unusedObjects } from './unused-objects.js';
 import { planEvents, routeEvents } from './plan-events.js';
-import { compareObjects } from './plan-order.js';
 import { ListenerSetPlanner } from './plan-listener-sets.js';
-import { PolicyStatusPlanner } from './plan-policy-statuses.js';
+import { type PlannedStatuses, PolicyStatusPlanner } from './plan-policy-statuses.js';
 import { trafficPolicyAncestors } from './policy-statuses.js';
-import type { PlannedStatus } from './status-plan.js';
+import { compareObjects, type PlannedStatus } from './status-plan.js';
 import { overlapsAcross, OverlapsWithin, type TlsOverlaps } from './tls-overlaps.js';
-
-interface PlannedRoutes {
-  /** Sorted by kind, namespace and name. */
-  readonly statuses: List<PlannedStatus>;
-  readonly events: readonly PlannedEvent[];
-}
 
 /** Plans the statuses of routes incrementally: only routes that changed are checked. */
 class RoutePlanner {
@@ -46,14 +39,14 @@ class RoutePlanner {
   readonly #statuses = new Map<string, PlannedStatus>();
   readonly #events = new EventSet();
   #routes: List<ResolvedRoute> = [];
-  #planned: PlannedRoutes = { statuses: [], events: [] };
+  #planned: PlannedStatuses = { statuses: [], events: [] };
 
   constructor(controllerName: string) {
     this.#controllerName = controllerName;
   }
 
   /** The routes are sorted by key. What did not change is the same object. */
-  plan(routes: List<ResolvedRoute>): PlannedRoutes {
+  plan(routes: List<ResolvedRoute>): PlannedStatuses {
     const { removed, added } = listDifference(this.#routes, routes);
     this.#routes = routes;
     const changes = new Map<string, ResolvedRoute | undefined>();
@@ -90,11 +83,6 @@ class RoutePlanner {
   }
 }
 
-export interface PlannedStatuses {
-  readonly statuses: List<PlannedStatus>;
-  readonly events: readonly PlannedEvent[];
-}
-
 /** What decides about listeners besides themselves. */
 interface ResolutionInputs {
   readonly graph: Graph;
@@ -125,7 +113,7 @@ export class StatusPlanner {
   readonly #statuses = new JoinedLists<PlannedStatus>();
   readonly #order = new KeptOrder<PlannedStatus>((a, b) => compareObjects(a.object, b.object));
   readonly #policies: PolicyStatusPlanner;
-  #ofOthers: ReadonlyMap<string, true> = new Map();
+  #unused: ReadonlyMap<string, true> = new Map();
 
   constructor(settings: GraphSettings) {
     this.#settings = settings;
@@ -160,11 +148,11 @@ export class StatusPlanner {
     };
     // Commands such as `validate` report on every object in their files, even if another installation uses it.
     const isShared = graph.hasOtherInstallations && this.#settings.compilesAllFilters !== true;
-    this.#ofOthers = reuseMap(
-      this.#ofOthers,
-      isShared ? objectsOfOthers(graph, calledTargets) : new Map<string, true>(),
+    this.#unused = reuseMap(
+      this.#unused,
+      isShared ? unusedObjects(graph, calledTargets) : new Map<string, true>(),
     );
-    const policies = this.#policies.plan(graph, calledTargets, this.#ofOthers);
+    const policies = this.#policies.plan(graph, calledTargets, this.#unused);
     const ofRoutes = this.#routes.plan(graph.routes);
     const others = [
       ...graph.classes.map((node) => this.#planClass(node, features)),
@@ -238,7 +226,7 @@ export class StatusPlanner {
   /** An unused filter gets no conditions, but it gets `observedGeneration`, because GitOps tools wait for that. */
   #planFilter(node: TricksterFilterNode, isShared: boolean): PlannedStatus {
     const { ref, generation, accepted } = node;
-    const isUsed = !this.#ofOthers.has(keyOfRef(ref));
+    const isUsed = !this.#unused.has(keyOfRef(ref));
     const control = isUsed ? node.control : undefined;
     return this.#filters.get(`${ref.namespace}/${ref.name}`, [node, isShared, isUsed], () => ({
       object: ref,

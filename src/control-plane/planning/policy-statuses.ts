@@ -1,4 +1,7 @@
 import type { Message } from '../../shared/causes/problem-message.js';
+import { parseNamespacedName } from '../../shared/formats/object-keys.js';
+import { GATEWAY_GROUP } from '../apis/groups.js';
+import { GATEWAY_NAMESPACE } from '../apis/ingress/implied-names.js';
 import type { ObjectRef } from '../apis/object-ref.js';
 import type { Lookup } from '../graph/memory/lookup.js';
 import type { WithIgnoredFields } from '../graph/nodes/unsupported-fields.js';
@@ -8,7 +11,6 @@ import { cachePolicyConditions } from '../graph/conditions/cache-policy.js';
 import type { Condition } from '../apis/meta.js';
 import { describeTarget, type PolicyTarget } from '../graph/policies/policy-target.js';
 import type { AttachedPolicy } from '../graph/policies/attached-policies.js';
-import { gatewayAncestor } from './gateway-ancestor.js';
 import { ignoredFieldEvents } from './plan-events.js';
 import { warningOf, type PlannedEvent } from './events.js';
 import type { AncestorStatus } from './status-plan.js';
@@ -109,4 +111,24 @@ export function policyEvents(
     return fault ? [warningOf(node.ref, fault)] : [];
   });
   return [...faults, ...ignoredFieldEvents(node)];
+}
+
+/**
+ * A status entry whose ancestor is the Gateway `namespace/name`. For Ingresses, the ancestor is their class: the API
+ * server rejects the namespace of their implied Gateway, and with it the whole status.
+ */
+export function gatewayAncestor(
+  gateway: string,
+  controllerName: string,
+  conditions: readonly Condition[],
+): AncestorStatus {
+  const { namespace, name } = parseNamespacedName(gateway);
+  return {
+    ancestorRef:
+      namespace === GATEWAY_NAMESPACE
+        ? { group: 'networking.k8s.io', kind: 'IngressClass', name }
+        : { group: GATEWAY_GROUP, kind: 'Gateway', namespace, name },
+    controllerName,
+    conditions,
+  };
 }

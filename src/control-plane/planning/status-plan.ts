@@ -1,9 +1,9 @@
+import { compareText } from '../../shared/util/collections/collections.js';
 import type { Condition } from '../apis/meta.js';
 import type { ObjectRef, ParentReference } from '../apis/object-ref.js';
-import type { StatusAddress } from '../graph/addresses/address-outcome.js';
+import type { OwnService, StatusAddress } from '../graph/addresses/address-outcome.js';
 import type { AddressScope } from '../graph/addresses/address-scope.js';
 import type { Reaches } from '../graph/addresses/load-balancer-reach.js';
-import type { OwnService } from '../graph/addresses/own-service.js';
 import type { PodSelection } from '../graph/nodes/backend-node.js';
 import type { List } from '../../shared/util/collections/list.js';
 
@@ -150,3 +150,10 @@ export interface ObjectVersion {
 }
 
 export type PlannedService = PlannedInfrastructure | PlannedSelection;
+
+type ObjectName = Readonly<Record<'kind' | 'namespace' | 'name', string>>;
+
+/** The order of statuses and Events in a plan. */
+export function compareObjects(a: ObjectName, b: ObjectName): number {
+  return compareText(a.kind, b.kind) || compareText(a.namespace, b.namespace) || compareText(a.name, b.name);
+}

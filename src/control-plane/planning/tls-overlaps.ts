@@ -6,6 +6,7 @@ import type { Condition } from '../apis/meta.js';
 import { socketKeysOf } from '../graph/addresses/socket.js';
 import { allListeners } from '../graph/all-listeners.js';
 import { listenerConditions } from '../graph/conditions/listener.js';
+import { describeListener } from '../graph/conflicts/listener-conflicts.js';
 import { compareListeners } from '../graph/conflicts/precedence.js';
 import type { Graph, ResolvedListener } from '../graph/graph.js';
 import type { ListenerNode } from '../graph/nodes/listener-node.js';
@@ -106,9 +107,12 @@ export function overlapsAcross(graph: Graph, repeated: readonly ResolvedListener
     const hidden = others.filter((one) => oldest && certificatesOf(one) !== certificatesOf(oldest));
     const [first] = hidden;
     if (!oldest || !first) continue;
-    overlaps.set(oldest.key, listenerConditions.certificatesPreferred(nameOf(first), oldest.hostname));
+    overlaps.set(
+      oldest.key,
+      listenerConditions.certificatesPreferred(describeListener(first), oldest.hostname),
+    );
     for (const one of hidden)
-      overlaps.set(one.key, listenerConditions.certificatesNotShown(nameOf(oldest), one.hostname));
+      overlaps.set(one.key, listenerConditions.certificatesNotShown(describeListener(oldest), one.hostname));
   }
   return overlaps;
 }
@@ -125,9 +129,7 @@ function listenersByPort(
     if (!served || !address || node.hostname === '' || node.tls?.mode !== 'terminate') continue;
     for (const socket of socketKeysOf(node, address)) {
       const location = `${socket}|${node.hostname}`;
-      const listeners = locations.get(location);
-      if (listeners) listeners.add(node);
-      else locations.set(location, new Set([node]));
+      locations.set(location, (locations.get(location) ?? new Set<ListenerNode>()).add(node));
     }
   }
   return locations;
@@ -138,10 +140,6 @@ function certificatesOf({ tls }: ListenerNode): string {
     .map(({ key }) => key)
     .sort()
     .join();
-}
-
-function nameOf({ name, owner }: ListenerNode): string {
-  return `listener ${name} of ${owner.kind} ${owner.namespace}/${owner.name}`;
 }
 
 /** DNS names for which the certificates of a listener are good. */

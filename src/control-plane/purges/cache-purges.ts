@@ -9,16 +9,17 @@ import type { Logger } from '../../shared/telemetry/logger.js';
 import type { Clock } from '../../shared/util/async/clock.js';
 import { compareText } from '../../shared/util/collections/collections.js';
 import { messageOf } from '../../shared/util/errors.js';
+import { timestamp } from '../../shared/util/text/format-text.js';
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { CachePurge } from '../apis/infra/cache-purge.js';
+import { hasSeveralInstallations } from '../apis/installations.js';
 import { keyOf } from '../apis/meta.js';
 import { objectRefOf } from '../apis/object-ref.js';
-import { coversHostname } from '../graph/references/hostname.js';
+import { coversHostname, normalizeHostname } from '../graph/references/hostname.js';
 import { WorkQueue } from '../kube/queue/work-queue.js';
 import type { HeldStatus } from '../status/status-store.js';
-import { hostnamesElsewhere } from './other-installations.js';
 import type { PurgeReports, ReplicaResult } from './purge-report.js';
-import { evaluate, timeOf, withLine, withVerdict } from './purge-status.js';
+import { evaluate, withLine, withVerdict } from './purge-status.js';
 import { UnrecordedPurgeError } from './unrecorded-purge-error.js';
 
 interface CachePurgesOptions {
@@ -163,7 +164,7 @@ class OwnResults {
   readonly #held = new Map<string, HeldStatus>();
 
   record(purge: CachePurge, result: ReplicaResult, nowMs: number): void {
-    const published = withLine({}, { name: REPLICA, time: timeOf(nowMs), ...result });
+    const published = withLine({}, { name: REPLICA, time: timestamp(nowMs), ...result });
     const status = withVerdict(published, evaluate(published, [REPLICA], purge.spec.soft), nowMs);
     const { generation = 1 } = purge.metadata;
     this.#held.set(keyOf(purge), { object: objectRefOf('CachePurge', purge), generation, status });
@@ -212,4 +213,19 @@ function servedHostnames(
 
 function hostOf(address: string): string {
   return URL.parse(address)?.hostname ?? '';
+}
+
+/**
+ * The hostnames that another installation of this gateway may serve in a namespace. Its Gateways may be in namespaces that
+ * are not watched, so every route counts.
+ */
+function hostnamesElsewhere(cluster: ClusterSnapshot, namespace: string): readonly string[] {
+  if (!hasSeveralInstallations(cluster)) return [];
+  return [...cluster.HTTPRoute.values(), ...cluster.Ingress.values()]
+    .filter(({ metadata }) => metadata.namespace === namespace)
+    .flatMap((object) => {
+      const hostnames =
+        object.kind === 'Ingress' ? object.spec.rules?.map(({ host }) => host) : object.spec.hostnames;
+      return hostnames?.length ? hostnames.map(normalizeHostname) : [''];
+    });
 }

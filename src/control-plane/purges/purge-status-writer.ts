@@ -1,5 +1,6 @@
 import type { Observable, Subscription } from 'rxjs';
 
+import { timestamp } from '../../shared/util/text/format-text.js';
 import type { CachePurge } from '../apis/infra/cache-purge.js';
 import { keyOf } from '../apis/meta.js';
 import { backoffMs } from '../../shared/util/async/backoff.js';
@@ -19,7 +20,6 @@ import type { PurgeReports, ReplicaResult } from './purge-report.js';
 import {
   evaluate,
   type ReplicaLine,
-  timeOf,
   type Verdict,
   withLine,
   withoutGone,
@@ -106,7 +106,7 @@ export class PurgeStatusWriter implements PurgeReports {
 
   report(purge: CachePurge, result: ReplicaResult): void {
     const { replica: name, clock } = this.#options;
-    this.#lines.set(keyOf(purge), { name, ...result, time: timeOf(clock.now()) });
+    this.#lines.set(keyOf(purge), { name, ...result, time: timestamp(clock.now()) });
     this.#queue.add(keyOf(purge), purge);
   }
 

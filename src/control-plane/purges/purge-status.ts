@@ -1,5 +1,7 @@
+import { isRecord } from '../../shared/util/is-record.js';
+import { count, timestamp } from '../../shared/util/text/format-text.js';
 import type { Condition } from '../apis/meta.js';
-import { isJsonObject, type JsonObject, listAt, numberAt, textAt } from '../kube/client/json.js';
+import { type JsonObject, listAt, numberAt, textAt } from '../kube/client/json.js';
 import { mergeConditions } from '../status/merge-conditions.js';
 import type { ReplicaResult } from './purge-report.js';
 
@@ -20,7 +22,7 @@ const MAX_NAMES = 10;
 export function withLine(status: unknown, line: ReplicaLine): JsonObject {
   const others = listAt(status, 'replicas').filter((each) => textAt(each, 'name') !== line.name);
   const replicas = [...others, line].sort((a, b) => nameOf(a).localeCompare(nameOf(b), 'en'));
-  return { ...(isJsonObject(status) && status), replicas };
+  return { ...(isRecord(status) && status), replicas };
 }
 
 /**
@@ -30,7 +32,7 @@ export function withoutGone(status: unknown, expected: readonly string[] | undef
   const isGone = (line: unknown): boolean =>
     textAt(line, 'result') === 'Failed' && expected?.includes(nameOf(line)) === false;
   const replicas = listAt(status, 'replicas').filter((line) => !isGone(line));
-  return { ...(isJsonObject(status) && status), replicas };
+  return { ...(isRecord(status) && status), replicas };
 }
 
 /** `expected`: replicas that take part, as far as it is known. */
@@ -44,13 +46,13 @@ export function evaluate(status: unknown, expected: readonly string[] | undefine
   if (refused) return verdict('False', 'Refused', `Nothing was purged: ${textAt(refused, 'message') ?? ''}.`);
   if (failed) return waiting(`${nameOf(failed)} is retrying: ${textAt(failed, 'message') ?? ''}.`);
   const objects = lines.reduce<number>((sum, line) => sum + (numberAt(line, 'objects') ?? 0), 0);
-  const what = `${counted(objects, 'stored response')} ${isSoft ? 'marked as stale' : 'removed'}`;
+  const what = `${count(objects, 'stored response')} ${isSoft ? 'marked as stale' : 'removed'}`;
   const unknown = expected ? '' : '; set kubernetes.published_service to include other replicas';
-  return verdict('True', 'Purged', `${what} in ${counted(lines.length, 'replica')}${unknown}.`);
+  return verdict('True', 'Purged', `${what} in ${count(lines.length, 'replica')}${unknown}.`);
 }
 
 export function withVerdict(status: unknown, { condition, isFinal }: Verdict, nowMs: number): JsonObject {
-  const now = timeOf(nowMs);
+  const now = timestamp(nowMs);
   // Flux and other users of kstatus read these two types.
   const progress: readonly Condition[] =
     condition.status === 'True'
@@ -60,7 +62,7 @@ export function withVerdict(status: unknown, { condition, isFinal }: Verdict, no
     generation: 1,
     now,
   });
-  return { ...(isJsonObject(status) && status), conditions, ...(isFinal && { completionTime: now }) };
+  return { ...(isRecord(status) && status), conditions, ...(isFinal && { completionTime: now }) };
 }
 
 function verdict(status: Condition['status'], reason: string, message: string): Verdict {
@@ -77,15 +79,6 @@ function listed(names: readonly string[]): string {
   return names.slice(0, MAX_NAMES).join(', ') + (more > 0 ? ` and ${more} more` : '');
 }
 
-function counted(count: number, thing: string): string {
-  return `${count} ${thing}${count === 1 ? '' : 's'}`;
-}
-
 function nameOf(line: unknown): string {
   return textAt(line, 'name') ?? '';
-}
-
-/** As the API has it: without milliseconds. */
-export function timeOf(ms: number): string {
-  return new Date(ms).toISOString().replace(/\.\d+Z$/, 'Z');
 }

@@ -1,9 +1,9 @@
-import { isJsonObject, valueAt } from '../kube/client/json.js';
+import { isRecord } from '../../shared/util/is-record.js';
+import { valueAt } from '../kube/client/json.js';
 import { isStatus } from '../kube/client/kube-api-error.js';
 import type { KubeClient } from '../kube/client/kube-client.js';
-import { collectionPath, type ObjectName, objectPath } from '../kube/client/resource-path.js';
+import { collectionPath, CONFIG_MAPS, type ObjectName, objectPath } from '../kube/client/resource-path.js';
 
-const CONFIG_MAPS = { group: '', version: 'v1', plural: 'configmaps', namespaced: true };
 /** No namespace has this name. */
 const ALL_NAMESPACES = '_all';
 const TIMEOUT_MS = 5_000;
@@ -30,7 +30,7 @@ export class PurgeTimes {
       .get(objectPath(CONFIG_MAPS, this.#name), AbortSignal.timeout(TIMEOUT_MS))
       .catch(on(404, () => undefined));
     const data = valueAt(found, 'data');
-    return Object.entries(isJsonObject(data) ? data : {}).map(([namespace, time]) => {
+    return Object.entries(isRecord(data) ? data : {}).map(([namespace, time]) => {
       const atMs = typeof time === 'string' ? Date.parse(time) : Number.NaN;
       if (Number.isNaN(atMs)) throw new Error(`ConfigMap ${this.#name.name}: ${namespace} is not a time`);
       return namespace === ALL_NAMESPACES ? { atMs } : { namespace, atMs };

@@ -1,10 +1,11 @@
-import { createHmac } from 'node:crypto';
+import { createHmac, randomBytes } from 'node:crypto';
 
+import { readFileSync } from 'node:fs';
 import { BehaviorSubject } from 'rxjs';
 
+import { OperatorError } from '../../shared/util/errors.js';
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { Logger } from '../../shared/telemetry/logger.js';
-import { LEAST_SECRET_BYTES } from './session-key.js';
 
 type Cluster = Pick<ClusterSnapshot, 'GatewayClass' | 'ConfigMap' | 'Secret'>;
 
@@ -56,4 +57,32 @@ export class ClassSessionKeys {
     const isSame = keys.length === known.length && keys.every((key, at) => known[at]?.equals(key));
     if (!isSame) this.#keys$.next(keys);
   }
+}
+
+const LEAST_SECRET_BYTES = 32;
+
+/**
+ * The key that signs session tokens. With a key file, tokens survive a restart and are valid at every replica
+ * with the same file. Otherwise each process generates its own key. Throws ERR_CONFIG_INVALID if the file is
+ * unusable.
+ */
+export function sessionKeyOf(file: string | undefined): Buffer {
+  if (file === undefined) return randomBytes(32);
+  const secret = readSecret(file);
+  return createHmac('sha256', secret).update('session persistence').digest();
+}
+
+function readSecret(file: string): Buffer {
+  const location = 'kubernetes.defaults.sticky_secret_file';
+  let secret: Buffer;
+  try {
+    secret = readFileSync(file);
+  } catch (cause) {
+    throw new OperatorError('ERR_CONFIG_INVALID', `${location}: ${file} cannot be read`, { cause });
+  }
+  if (secret.length >= LEAST_SECRET_BYTES) return secret;
+  throw new OperatorError(
+    'ERR_CONFIG_INVALID',
+    `${location}: ${file} contains ${secret.length} bytes, but at least ${LEAST_SECRET_BYTES} are required`,
+  );
 }

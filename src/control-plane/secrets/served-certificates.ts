@@ -1,4 +1,5 @@
 import { listDifference } from '../../shared/util/collections/differences.js';
+import { timestamp } from '../../shared/util/text/format-text.js';
 import type { CertificatePair } from '../graph/libraries.js';
 import type { Certificate } from '../../shared/ir/tls.js';
 
@@ -15,7 +16,7 @@ export class ServedCertificates {
 
   /** `certificates` are all that are served now; `now` is in ms since 1970. */
   update(certificates: readonly Certificate[], now: number): void {
-    const since = new Date(now).toISOString().replace(/\.\d+Z$/, 'Z');
+    const since = timestamp(now);
     const { removed, added } = listDifference(this.#certificates, certificates);
     this.#certificates = certificates;
     for (const certificate of added) {

@@ -1,5 +1,6 @@
 import type { Observable, Subscription } from 'rxjs';
 
+import { isRecord } from '../../shared/util/is-record.js';
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import { blocksAll } from '../apis/source-gaps.js';
 import {
@@ -8,10 +9,10 @@ import {
   RESTORE_MS,
   RESTORED_LINE,
 } from '../graph/conflicts/host-record.js';
-import { isJsonObject, textAt, valueAt } from '../kube/client/json.js';
-import { isStatus } from '../kube/client/kube-api-error.js';
+import { textAt, valueAt } from '../kube/client/json.js';
+import { isStatus, unlessNotFound } from '../kube/client/kube-api-error.js';
 import type { KubeClient } from '../kube/client/kube-client.js';
-import { collectionPath, objectPath } from '../kube/client/resource-path.js';
+import { collectionPath, CONFIG_MAPS, objectPath } from '../kube/client/resource-path.js';
 import type { Leadership, LeadershipTerm } from '../kube/election/leadership.js';
 import { WorkQueue } from '../kube/queue/work-queue.js';
 import type { Logger } from '../../shared/telemetry/logger.js';
@@ -74,7 +75,6 @@ export interface HostRecordPlan {
   readonly planHostRecord?: (() => string) | undefined;
 }
 
-const CONFIG_MAPS = { group: '', version: 'v1', plural: 'configmaps', namespaced: true };
 const KEY = 'record';
 const RETRY = { initialMs: 500, maxMs: 60_000 };
 /** Planning, writing and reading the record cost in proportion to its size, so the interval grows with it. */
@@ -192,10 +192,10 @@ export class HostRecordWriter {
     try {
       // The UID is known only once the ConfigMap exists.
       const live = (await this.#read(term)) ?? (observed === '' && (await this.#create(term)));
-      if (!isJsonObject(live) || recordOf(live, location) !== observed || !term.isCurrent()) return false;
+      if (!isRecord(live) || recordOf(live, location) !== observed || !term.isCurrent()) return false;
       const [others, uid] = [valueAt(live, 'data'), textAt(live, 'metadata', 'uid')];
       const data = {
-        ...(isJsonObject(others) && others),
+        ...(isRecord(others) && others),
         [location.key]: text,
         ...(uid !== undefined && { [uidKeyOf(location)]: uid }),
       };
@@ -224,12 +224,7 @@ export class HostRecordWriter {
 
   async #read({ signal }: LeadershipTerm): Promise<unknown> {
     const { client, location } = this.#options;
-    try {
-      return await client.get(objectPath(CONFIG_MAPS, location), signal);
-    } catch (error) {
-      if (isStatus(error, 404)) return undefined;
-      throw error;
-    }
+    return await unlessNotFound(client.get(objectPath(CONFIG_MAPS, location), signal));
   }
 }
 

@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto';
 
 import { GATEWAY_NAME_LABEL, type Service } from '../apis/core/service.js';
 import { GATEWAY_EXPERIMENTAL_GROUP } from '../apis/groups.js';
+import type { OwnPort, OwnService } from '../graph/addresses/address-outcome.js';
 import { GATEWAY_ANNOTATION } from '../graph/addresses/address-services.js';
-import type { OwnPort, OwnService } from '../graph/addresses/own-service.js';
 import type { PlannedInfrastructure, PlannedSelection, PlannedService } from '../planning/status-plan.js';
 import type { ObjectRef } from '../apis/object-ref.js';
 import { valueAt } from '../kube/client/json.js';

@@ -1,6 +1,7 @@
+import { isRecord } from '../../shared/util/is-record.js';
 import type { AncestorStatus, ParentStatus } from '../planning/status-plan.js';
 import type { ParentReference } from '../apis/object-ref.js';
-import { isJsonObject, listAt, numberAt, textAt, type JsonObject } from '../kube/client/json.js';
+import { listAt, numberAt, textAt, type JsonObject } from '../kube/client/json.js';
 import { sameValue } from '../kube/watch/same-value.js';
 import { mergeConditions, type MergeTime } from './merge-conditions.js';
 
@@ -108,7 +109,7 @@ function refKey({ group, kind, namespace, name, sectionName, port }: ParentRefer
 }
 
 function storedRefKey(entry: unknown, { refField }: EntryList): string {
-  const ref: JsonObject = isJsonObject(entry) && isJsonObject(entry[refField]) ? entry[refField] : {};
+  const ref: JsonObject = isRecord(entry) && isRecord(entry[refField]) ? entry[refField] : {};
   const text = (name: string): string => textAt(ref, name) ?? '';
   return JSON.stringify([
     text('group'),

@@ -1,3 +1,5 @@
+import { isRecord } from '../../shared/util/is-record.js';
+import { timestamp } from '../../shared/util/text/format-text.js';
 import { TRICKSTER_GROUP } from '../apis/groups.js';
 import { DEFINITIONS } from '../apis/kinds.js';
 import type { StatusAddress } from '../graph/addresses/address-outcome.js';
@@ -12,7 +14,7 @@ import type {
   ListenerStatus,
   PlannedStatus,
 } from '../planning/status-plan.js';
-import { isJsonObject, listAt, textAt, type JsonObject } from '../kube/client/json.js';
+import { listAt, textAt, type JsonObject } from '../kube/client/json.js';
 import { sameValue } from '../kube/watch/same-value.js';
 import { mergeConditions, type MergeTime, type OwnedTypes } from './merge-conditions.js';
 import { ANCESTORS, mergeEntries, PARENTS, type EntryList, type EntryOwner } from './merge-entries.js';
@@ -72,11 +74,11 @@ export function mergeStatus(
   planned: Pick<PlannedStatus, 'generation' | 'status'> & Partial<Pick<PlannedStatus, 'object'>>,
   { controllerName, now }: MergeContext,
 ): JsonObject | undefined {
-  const before: JsonObject = isJsonObject(current) ? current : {};
+  const before: JsonObject = isRecord(current) ? current : {};
   const owner: EntryOwner = {
     controllerName,
     generation: planned.generation,
-    now: new Date(now).toISOString().replace(/\.\d+Z$/, 'Z'),
+    now: timestamp(now),
   };
   const fields = { ...before, ...fieldsOf(before, planned.status, owner) };
   const isOwnPolicy =

@@ -24,16 +24,12 @@ export function findMissingListeners(
       const isLocal =
         sockets.length > 0 ||
         (!portsOnly && conditions.some(({ type, status }) => type === 'ResolvedRefs' && status === 'False'));
-      const problem = conditions.find(isProgrammed);
+      const problem = conditions.find(({ type }) => type === 'Programmed');
       return isLocal && served.has(name) && problem?.status === 'False'
         ? [`listener ${name} of ${object.kind} ${key}: ${causeOf(conditions, problem)}`]
         : [];
     });
   });
-}
-
-function isProgrammed({ type }: Condition): boolean {
-  return type === 'Programmed';
 }
 
 /** An invalid reference is more informative than its consequence. */

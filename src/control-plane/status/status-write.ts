@@ -1,18 +1,50 @@
+import type { Observable } from 'rxjs';
+
+import type { Logger } from '../../shared/telemetry/logger.js';
+import type { Clock } from '../../shared/util/async/clock.js';
+import { isRecord } from '../../shared/util/is-record.js';
 import type { Kind } from '../apis/kinds.js';
+import type { KubeClient } from '../kube/client/kube-client.js';
 import type { PlannedStatus } from '../planning/status-plan.js';
 import { backoffMs } from '../../shared/util/async/backoff.js';
-import { isJsonObject, type JsonObject, listAt, textAt, valueAt } from '../kube/client/json.js';
+import { type JsonObject, listAt, textAt, valueAt } from '../kube/client/json.js';
 import { isStatus, KubeApiError } from '../kube/client/kube-api-error.js';
-import type { LeadershipTerm } from '../kube/election/leadership.js';
+import type { Leadership, LeadershipTerm } from '../kube/election/leadership.js';
 import { objectPath, type ServedKind } from '../kube/client/resource-path.js';
-import { textOf, type ObservedStatus, type StatusKey } from '../kube/watch/status-cache.js';
+import { type ObservedStatus, type StatusCache, type StatusKey, textOf } from '../kube/watch/status-cache.js';
 import { sameValue } from '../kube/watch/same-value.js';
-import type { TokenBucket } from '../../shared/util/async/token-bucket.js';
+import type { RateLimit, TokenBucket } from '../../shared/util/async/token-bucket.js';
 import { messageOf } from '../../shared/util/errors.js';
 import { FIELD_MANAGER, refusalOf } from './api-writes.js';
 import { mergeStatus } from './merge-status.js';
-import type { StatusWriterOptions } from './status-writer-options.js';
 import type { Withdrawal } from './withdrawals.js';
+
+/** What the writer reports; the composition root binds it to the metrics catalogue. */
+export interface StatusMetrics {
+  /** trickster_kgw_status_writes_total */
+  written(kind: Kind): void;
+  /** trickster_kgw_status_write_failures_total */
+  failed(kind: Kind): void;
+  /** trickster_kgw_status_write_conflicts_total */
+  conflicted(kind: Kind): void;
+}
+
+export interface StatusWriterOptions {
+  readonly client: Pick<KubeClient, 'get' | 'replace' | 'recovered$'>;
+  /** `Discovery.find` */
+  readonly findKind: (kind: Kind) => ServedKind | undefined;
+  readonly statuses: StatusCache;
+  readonly leadership$: Observable<Leadership>;
+  readonly controllerName: string;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly metrics: StatusMetrics;
+  /** Called when a write has changed the writer's `problems`. */
+  readonly onProblems?: () => void;
+  readonly random?: () => number;
+  /** Applies to all requests together. */
+  readonly rateLimit?: RateLimit;
+}
 
 export type StatusWriteOutcome =
   /** The status is as planned; `stored` is what the API server holds. */
@@ -196,7 +228,7 @@ function toBody(
     apiVersion: current.apiVersion,
     kind,
     metadata: {
-      ...(isJsonObject(metadata) && metadata),
+      ...(isRecord(metadata) && metadata),
       name,
       ...(namespace === '' ? {} : { namespace }),
       uid,

@@ -12,18 +12,17 @@ import { mergeStatus } from './merge-status.js';
 import { NewestPlan } from './newest-plan.js';
 import { objectKey } from './status-key.js';
 import type { StatusSink } from './sinks.js';
-import { StatusWrite, type StatusWriteOutcome } from './status-write.js';
-import type { StatusWriterOptions } from './status-writer-options.js';
+import { StatusWrite, type StatusWriteOutcome, type StatusWriterOptions } from './status-write.js';
 import {
   isUnwanted,
-  leavesVerdict,
+  leavesFilterStatus,
   type PlanSource,
   UNSIGNED_KINDS,
   withdrawAddresses,
   type Withdrawal,
   withdrawEntries,
   withdrawListeners,
-  yieldsTo,
+  keepsStoredStatus,
 } from './withdrawals.js';
 
 /** A status that is as planned. */
@@ -282,7 +281,7 @@ export class StatusWriter implements StatusSink {
     if (synced === undefined || observed === undefined) return;
     if (observed.generation !== synced.planned.generation || observed.uid !== synced.planned.object.uid)
       return;
-    if (sameValue(observed.status, synced.stored) || yieldsTo(observed, synced.planned)) return;
+    if (sameValue(observed.status, synced.stored) || keepsStoredStatus(observed, synced.planned)) return;
     const { controllerName, clock } = this.#options;
     const merged = mergeStatus(observed.status, synced.planned, { controllerName, now: clock.now() });
     if (merged !== undefined) this.#queue.add(text, synced.planned);
@@ -299,7 +298,7 @@ export class StatusWriter implements StatusSink {
 
     const key = { kind: newest.object.kind, key: objectKey(newest.object) };
     const observed = this.#options.statuses.get(key);
-    if (observed && leavesVerdict(observed, newest, this.#synced.get(text)?.planned)) {
+    if (observed && leavesFilterStatus(observed, newest, this.#synced.get(text)?.planned)) {
       this.#markSynced(key, newest, { stored: observed.status, wrote: false });
       return undefined;
     }

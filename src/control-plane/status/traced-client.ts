@@ -1,7 +1,7 @@
 import { passSpans, type SpanConsumer } from '../../shared/telemetry/tracing/pass-spans.js';
 import type { Clock } from '../../shared/util/async/clock.js';
 import { messageOf } from '../../shared/util/errors.js';
-import type { StatusWriterOptions } from './status-writer-options.js';
+import type { StatusWriterOptions } from './status-write.js';
 
 type Client = StatusWriterOptions['client'];
 

@@ -87,22 +87,25 @@ export function withdrawListeners(
 }
 
 /** Whether a filter's status is left alone: another installation wrote it, and this one has no conditions to write or remove. */
-export function leavesVerdict(
+export function leavesFilterStatus(
   observed: ObservedStatus,
   planned: PlannedStatus,
   previous?: PlannedStatus,
 ): boolean {
-  const hasVerdict = (one?: PlannedStatus): boolean =>
+  const hasConditions = (one?: PlannedStatus): boolean =>
     one?.status.shape === 'filter' && one.status.conditions.length > 0;
-  return !hasVerdict(planned) && !hasVerdict(previous) && yieldsTo(observed, planned);
+  return !hasConditions(planned) && !hasConditions(previous) && keepsStoredStatus(observed, planned);
 }
 
 /** Whether another installation's status of a filter is kept. Only a failure replaces a success, so writers cannot alternate. */
-export function yieldsTo({ status: stored }: ObservedStatus, { status, generation }: PlannedStatus): boolean {
+export function keepsStoredStatus(
+  { status: stored }: ObservedStatus,
+  { status, generation }: PlannedStatus,
+): boolean {
   if (status.shape !== 'filter' || !status.isShared) return false;
-  const verdicts = listAt(stored, 'conditions').map((one) => textAt(one, 'status'));
-  const isCurrent = verdicts.length > 0 && numberAt(stored, 'observedGeneration') === generation;
-  return isCurrent && (verdicts.includes('False') || !status.conditions.some(isBad));
+  const storedStates = listAt(stored, 'conditions').map((one) => textAt(one, 'status'));
+  const isCurrent = storedStates.length > 0 && numberAt(stored, 'observedGeneration') === generation;
+  return isCurrent && (storedStates.includes('False') || !status.conditions.some(isBad));
 }
 
 function toWithdrawal(

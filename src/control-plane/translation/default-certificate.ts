@@ -1,7 +1,7 @@
 import { prefixed } from '../../shared/causes/problem-message.js';
 import type { Secret } from '../apis/core/secret.js';
-import type { ClassNode } from '../graph/nodes/class-node.js';
 import type { Libraries } from '../graph/libraries.js';
+import type { ClassNode } from '../graph/nodes/gateway-node.js';
 import { readCertificateSecret } from '../graph/references/certificate-secret.js';
 import type { CertificateNode } from '../graph/references/certificate-node.js';
 import type { DefaultCertificate } from '../ingress/default-certificate.js';

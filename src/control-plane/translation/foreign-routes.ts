@@ -17,8 +17,7 @@ import type { AnyRoute } from '../graph/nodes/kind-resolver.js';
 import { parentOf } from '../graph/nodes/listener-set.js';
 import { patternsOfRoute } from '../graph/nodes/patterns-of.js';
 import { selects } from '../graph/references/label-selector.js';
-import { claimIngress } from '../ingress/claim-ingress.js';
-import type { IngressSettings } from '../ingress/settings.js';
+import { claimIngress, type IngressSettings } from '../ingress/settings.js';
 
 type Route = AnyRoute | Ingress;
 

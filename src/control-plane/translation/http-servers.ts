@@ -1,3 +1,5 @@
+import { listDifference } from '../../shared/util/collections/differences.js';
+import { updateSortedArray } from '../../shared/util/collections/update-sorted.js';
 import { servesChallenges } from '../graph/conflicts/challenge-routes.js';
 import {
   coversHostname,
@@ -37,7 +39,7 @@ export interface RoutesOfListener {
  * specific one is used.
  */
 export function draftHttpServers(members: readonly RoutesOfListener[]): readonly ServerDraft[] {
-  const byHostname = groupByHostname(members);
+  const byHostname = Map.groupBy(members, ({ listener }) => listener.hostname);
   const shares = hasSeveralGateways(members);
   const extra = shares ? ownServersOfHosts(byHostname.get('') ?? []) : new Map<string, RoutesOfListener>();
   const hostnames = new Set([...byHostname.keys(), ...extra.keys()]);
@@ -51,17 +53,6 @@ export function draftHttpServers(members: readonly RoutesOfListener[]): readonly
 
 export function hasSeveralGateways(members: readonly RoutesOfListener[]): boolean {
   return members.some(({ listener }) => listener.gateway !== members[0]?.listener.gateway);
-}
-
-function groupByHostname(members: readonly RoutesOfListener[]): Map<string, RoutesOfListener[]> {
-  const groups = new Map<string, RoutesOfListener[]>();
-  for (const member of members) {
-    const { hostname } = member.listener;
-    const group = groups.get(hostname);
-    if (group) group.push(member);
-    else groups.set(hostname, [member]);
-  }
-  return groups;
 }
 
 /**
@@ -167,4 +158,23 @@ function broaderRoutes(written: string, responding: readonly RoutesOfListener[])
       }),
     );
   return levels.find((level) => level.length > 0) ?? [];
+}
+
+/** Drafts the servers of one socket in successive passes. With one Gateway, a listener affects only the server of its hostname. */
+export class HttpServerDrafter {
+  /** Undefined if the drafts cannot be updated. */
+  #members: readonly RoutesOfListener[] | undefined;
+  #drafts: readonly ServerDraft[] = [];
+
+  draft(members: readonly RoutesOfListener[]): readonly ServerDraft[] {
+    const before = this.#members;
+    this.#members = hasSeveralGateways(members) ? undefined : members;
+    if (!before || !this.#members) return (this.#drafts = draftHttpServers(members));
+    const { removed, added } = listDifference(before, members);
+    const changes = new Map<string, ServerDraft | undefined>();
+    for (const { listener } of [...removed, ...added]) changes.set(listener.hostname, undefined);
+    for (const draft of draftHttpServers(members.filter(({ listener }) => changes.has(listener.hostname))))
+      changes.set(draft.hostname, draft);
+    return (this.#drafts = updateSortedArray(this.#drafts, changes, ({ hostname }) => hostname));
+  }
 }

@@ -25,8 +25,7 @@ import type { ObjectRef } from '../apis/object-ref.js';
 import { routeConditions } from '../graph/conditions/route.js';
 import { Memo } from '../graph/memory/memo.js';
 import type { TricksterTrafficNode } from '../graph/policies/trickster-traffic/trickster-traffic-node.js';
-import { compareObjects } from '../planning/plan-order.js';
-import type { PlannedStatus, StatusPlan } from '../planning/status-plan.js';
+import { compareObjects, type PlannedStatus, type StatusPlan } from '../planning/status-plan.js';
 
 /** A control of a rule, and the policy that attaches it unless the rule lists it. */
 export interface AttachedControl {

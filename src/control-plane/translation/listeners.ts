@@ -17,8 +17,7 @@ import { guardStream, type StreamGuards } from './access-controls.js';
 import type { RoutesByHostname } from './attached-routes.js';
 import type { ConfiguredHealthChecks } from './backend-settings.js';
 import type { GatewayFeatures } from './gateway-features.js';
-import { HttpServerDrafter } from './http-server-drafter.js';
-import type { RoutesOfListener } from './http-servers.js';
+import { HttpServerDrafter, type RoutesOfListener } from './http-servers.js';
 import { type HostWithRoutes, HttpServerWriter, type WrittenServer } from './http-server-writer.js';
 import {
   draftStreamServers,

@@ -1,3 +1,4 @@
+import { escapeRegex } from '../../shared/util/text/format-text.js';
 import type { GrpcMethodMatch, GrpcRouteMatch } from '../apis/gateway/grpc-route.js';
 import type { HttpPathMatch, HttpRouteMatch } from '../apis/gateway/http-route.js';
 import { isUnsupported } from '../apis/unsupported-value.js';
@@ -54,7 +55,7 @@ function toGrpcPath({ type, service, method }: GrpcMethodMatch): PathMatch {
   if (type === 'RegularExpression') {
     return { type: 'regex', value: `/${group(service)}/${group(method)}` };
   }
-  if (service === undefined) return { type: 'regex', value: `/[^/]+/${quote(method ?? '')}` };
+  if (service === undefined) return { type: 'regex', value: `/[^/]+/${escapeRegex(method ?? '')}` };
   return method === undefined
     ? { type: 'prefix', value: `/${service}` }
     : { type: 'exact', value: `/${service}/${method}` };
@@ -62,10 +63,6 @@ function toGrpcPath({ type, service, method }: GrpcMethodMatch): PathMatch {
 
 function group(pattern: string | undefined): string {
   return pattern === undefined ? '[^/]+' : `(?:${pattern})`;
-}
-
-function quote(literal: string): string {
-  return literal.replace(/[\\^$.|?*+()[\]{}]/g, '\\$&');
 }
 
 /** "Multiple matches of one name: only the first counts" (HTTPHeaderMatch.Name, HTTPQueryParamMatch.Name). */

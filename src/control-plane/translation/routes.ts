@@ -13,12 +13,12 @@ import type { ObjectRef } from '../apis/object-ref.js';
 import { isChallengeSolver } from '../graph/conflicts/challenge-routes.js';
 import type { Libraries } from '../graph/libraries.js';
 import { sameItems } from '../graph/memory/memo.js';
+import { CountedKeys, type KeySet } from '../graph/policies/affected-routes.js';
 import type {
   BackendCoverage,
   RuleBackendSettings,
 } from '../graph/policies/backends/backend-settings-resolver.js';
 import { type CacheSettings, handlerOf } from '../graph/policies/cache-settings.js';
-import { CountedKeys, type KeySet } from '../graph/policies/counted-keys.js';
 import { type CacheSettingsByGateway, servedKey, servedRouteKey } from '../graph/policies/policies.js';
 import type { RuleCacheSettings } from '../graph/policies/route-cache-settings.js';
 import type {

@@ -34,14 +34,14 @@ export function withAllRevocations(
       ? (tls.clientValidation.revocations ?? [])
       : [],
   );
-  const revocations = uniteLists(files);
+  const revocations = mergeRevocationLists(files);
   return revocations.length === 0
     ? termination
     : { ...termination, clientValidation: { ...clientValidation, revocations } };
 }
 
 /** Files with few CRLs are added first, so that another listener's large file cannot push them over the limit. */
-export function uniteLists<List extends { readonly digest: string }>(
+export function mergeRevocationLists<List extends { readonly digest: string }>(
   files: readonly (readonly List[])[],
 ): readonly List[] {
   const united = new Map<string, List>();

@@ -19,10 +19,10 @@ type Manifest = KubernetesObject & { readonly spec: object };
 type Target = readonly [source: string, ref: { kind: string; name: string; sectionName?: string }];
 /** The rules of a route, and those of the other routes that compete with it for a host. */
 type HostRules = Record<'rules' | 'others', readonly HttpRule[]>;
-type PolicyNeeds = Record<'hasLogin' | 'isLonger', boolean>;
+type PolicyNeeds = Record<'hasLogin' | 'hasLongerLifetime', boolean>;
 type Routing = readonly [Manifest, readonly Target[]] | string;
 
-const CONFIRM =
+const CONFIRM_PUBLIC =
   'Everyone may read all files under these prefixes, no cookie changes them, and they may be five minutes old.';
 const CONFIRM_LOGIN = 'All users who pass the login at the gateway may share these files.';
 const CONFIRM_NAMES = 'The objects replace those of the same name. Add back the annotations of other tools.';
@@ -30,7 +30,7 @@ const MAX_CHECKED_FILES = 20;
 /** These settings replace inherited lifetimes. A Service's policy takes precedence, so only `maxTTL` limits that. */
 const FIVE_MINUTES = { overrideTTL: '5m', statusTTLs: {}, maxTTL: '5m' };
 /** These annotations depend on the path, or may be set only once for a host. */
-const UNREPEATABLE = /\/(?:rewrite-target|server-snippet|server-alias)$/;
+const UNCOPYABLE = /\/(?:rewrite-target|server-snippet|server-alias)$/;
 const WITH_HEADER_VALUES = /^request(?:Headers|Rewriter)$|-snippet$|request-headers$/;
 
 /** `served` is `'proxy'` under the `proxy` command, which gets flags as advice instead of manifests. */
@@ -49,19 +49,23 @@ export function adviseAssets(
   const advice = { prefixes, withheld: withheld.slice(0, MAX_ASSET_PREFIXES) };
   if (prefixes.length === 0) return { ...advice, confirm: [] };
   const hasLogin = directories.some(({ files }) => files.some(({ isIdentified }) => isIdentified));
-  const confirm = [CONFIRM, ...(hasLogin ? [CONFIRM_LOGIN] : []), ...directories.flatMap(cookielessCheck)];
+  const confirm = [
+    CONFIRM_PUBLIC,
+    ...(hasLogin ? [CONFIRM_LOGIN] : []),
+    ...directories.flatMap(checkWithoutCookies),
+  ];
   if (served === 'proxy')
     return { ...advice, confirm, flags: prefixes.map(({ prefix }) => `--assets ${prefix}`).join(' ') };
   const hostRules = rulesOf(id, served);
   const routing = routingOf(id, directories, served, hostRules);
-  const needs = { hasLogin, isLonger: inheritsLongerLifetime(hostRules, served) };
+  const needs = { hasLogin, hasLongerLifetime: inheritsLongerLifetime(hostRules, served) };
   const objects = typeof routing === 'string' ? routing : withPolicies(...routing, served, needs);
   if (typeof objects === 'string') return { ...advice, confirm, whyNot: objects };
   return { ...advice, confirm: [...confirm, CONFIRM_NAMES], manifests: objects.map(toYaml).join('---\n') };
 }
 
 /** The recipe removes all cookies, so a file behind the application's login would fail for signed-in users too. */
-function cookielessCheck({ prefix, files }: AssetDirectory): readonly string[] {
+function checkWithoutCookies({ prefix, files }: AssetDirectory): readonly string[] {
   const urls = [...new Set(files.flatMap(({ urlToCheck }) => urlToCheck ?? []))];
   const quoted = urls.slice(0, MAX_CHECKED_FILES).map((url) => `'${url.replaceAll("'", '%27')}'`);
   const others = urls.length > quoted.length ? ` ${urls.length - quoted.length} more are not listed.` : '';
@@ -101,7 +105,7 @@ function routingOf(id: string, directories: Directories, { cluster }: PassOutcom
   // Ingress paths rank by their length, so a prefix can take requests from a shorter regular expression.
   if (isIngress && hasPattern) return 'a path of the host is a regular expression, and could lose requests';
   const obstacle = directories
-    .map((one) => conflictOf(one, host) || obstacleOf(one, host.rules, isIngress))
+    .map((one) => conflictOf(one, host) || sessionOrCanaryProblem(one, host.rules, isIngress))
     .find(Boolean);
   if (obstacle) return obstacle;
   const key = id.slice(id.indexOf('/') + 1);
@@ -117,16 +121,20 @@ function conflictOf({ prefix, files }: AssetDirectory, { rules, others }: HostRu
   const matched = files[0]?.matchedPrefix ?? '';
   if (files.some(({ matchedPrefix }) => matchedPrefix !== matched))
     return `no single path prefix of the route matches all files of ${prefix}`;
-  const isRival = (match: HttpMatch): boolean =>
+  const competes = (match: HttpMatch): boolean =>
     covers(match, prefix) && match.path.value.length >= matched.length;
-  const rivals = [...rules, ...others].flatMap(({ matches }) => matches.filter(isRival));
-  if (rivals.some(({ method, headers, queryParams }) => method ?? headers[0] ?? queryParams[0]))
+  const competitors = [...rules, ...others].flatMap(({ matches }) => matches.filter(competes));
+  if (competitors.some(({ method, headers, queryParams }) => method ?? headers[0] ?? queryParams[0]))
     return `a rule matches ${prefix} by header, query or method, and would lose those requests`;
-  const isShared = others.some(({ matches }) => matches.some(isRival));
+  const isShared = others.some(({ matches }) => matches.some(competes));
   return isShared ? `another route matches ${prefix} on one of the hosts, and could lose those requests` : '';
 }
 
-function obstacleOf({ prefix }: AssetDirectory, rules: readonly HttpRule[], isIngress: boolean): string {
+function sessionOrCanaryProblem(
+  { prefix }: AssetDirectory,
+  rules: readonly HttpRule[],
+  isIngress: boolean,
+): string {
   for (const { matches, sessionPersistence: session, matchesDecodedPath, backends } of rules) {
     if (!matches.some((match) => covers(match, prefix))) continue;
     // Two Ingresses share a session only under the affinity of ingress-nginx.
@@ -144,12 +152,14 @@ function withAssetRules(route: HttpRoute, directories: Directories): Routing {
   for (const { prefix, files } of directories) {
     const matched = files[0]?.matchedPrefix ?? '';
     const source = route.spec.rules.find(({ matches }) =>
-      matches.some(({ path }) => path.type === 'PathPrefix' && trimmed(path.value) === matched),
+      matches.some(({ path }) => path.type === 'PathPrefix' && withoutTrailingSlash(path.value) === matched),
     );
     if (!source || rules.length > MAX_ASSET_PREFIXES) return 'the route has changed, or has too many rules';
     // The backend must get the same paths, although `ReplacePrefixMatch` now replaces a longer prefix.
     const extend = (key: string, value: unknown): unknown =>
-      key === 'replacePrefixMatch' ? trimmed(String(value)) + prefix.slice(matched.length) || '/' : value;
+      key === 'replacePrefixMatch'
+        ? withoutTrailingSlash(String(value)) + prefix.slice(matched.length) || '/'
+        : value;
     const sectionName = unusedName('assets', (text) => rules.some((rule) => rule.name === text));
     const copy = JSON.parse(JSON.stringify(source, extend)) as HttpRouteRule;
     const matches = [{ path: { type: 'PathPrefix', value: prefix } }] as const;
@@ -162,14 +172,14 @@ function withAssetRules(route: HttpRoute, directories: Directories): Routing {
 
 function secondIngress(ingress: Ingress, directories: Directories, name: string): Routing {
   const { namespace, annotations: all = {} } = ingress.metadata;
-  const unrepeatable = Object.keys(all).find((key) => UNREPEATABLE.test(key));
-  if (unrepeatable) return `a second Ingress cannot repeat ${unrepeatable} as it is`;
+  const uncopyable = Object.keys(all).find((key) => UNCOPYABLE.test(key));
+  if (uncopyable) return `a second Ingress cannot repeat ${uncopyable} as it is`;
   const rules = (ingress.spec.rules ?? []).flatMap(({ host, http }) => {
     const isHost = (one: string): boolean => !host || host === one || host === one.replace(/^[^.]+/, '*');
     const paths = directories.flatMap(({ prefix, files }) => {
       const matched = files.find((file) => isHost(file.host))?.matchedPrefix;
       const source = http?.paths.find(
-        ({ path, pathType }) => pathType !== 'Exact' && trimmed(path) === matched,
+        ({ path, pathType }) => pathType !== 'Exact' && withoutTrailingSlash(path) === matched,
       );
       return source && matched !== prefix ? { ...source, path: `${prefix}/`, pathType: 'Prefix' } : [];
     });
@@ -223,14 +233,14 @@ function withPolicies(
 function withRecipe(
   base: TricksterCachePolicy['spec'],
   refs: object,
-  { hasLogin, isLonger }: PolicyNeeds,
+  { hasLogin, hasLongerLifetime }: PolicyNeeds,
 ): object {
   const groups = (['bypass', 'strip', 'responseHeaders'] as const).map(
     (name) => [name, { ...base[name], ...ASSET_CACHING[name] }] as const,
   );
   const key = hasLogin ? { ...base.key, authenticated: 'Shared' } : base.key;
-  const freshness = { ...base.freshness, ...ASSET_CACHING.freshness, ...(isLonger && FIVE_MINUTES) };
-  const maxTTL = isLonger ? undefined : base.maxTTL; // A policy cannot have both the alias and the field.
+  const freshness = { ...base.freshness, ...ASSET_CACHING.freshness, ...(hasLongerLifetime && FIVE_MINUTES) };
+  const maxTTL = hasLongerLifetime ? undefined : base.maxTTL; // A policy cannot have both the alias and the field.
   return { ...base, ...refs, ...ASSET_CACHING, ...Object.fromEntries(groups), freshness, key, maxTTL };
 }
 
@@ -242,7 +252,7 @@ function hasCredential(object: object): boolean {
   );
 }
 
-const trimmed = (path: string): string => path.replace(/\/$/, '');
+const withoutTrailingSlash = (path: string): string => path.replace(/\/$/, '');
 
 function assetsName({ metadata }: KubernetesObject, existing: ReadonlyMap<string, unknown>): string {
   const stem = metadata.name.slice(0, 230).replace(/-assets$|[.-]$/, '');

@@ -3,12 +3,12 @@ import { mergeSamples, type PathSample } from '../../shared/ir/asset-recipe.js';
 import { hashText } from '../../shared/util/hash.js';
 
 const MAX_FILES = 20_000;
-const OTHER_SLOTS = 2 ** 22;
+const DIRECTORY_SLOTS = 2 ** 22;
 /** The suggested cache policy keeps assets for this long. */
 export const TTL_MS = 5 * 60_000;
 /** Paths come from clients. Only plain ones go into a manifest or a command line. */
 const PLAIN_PATH = /^(?:\/(?!\.+(?:\/|$))[\w.~@-]+)+$/;
-const HAS_OTHERS = 'it also has other responses than static files';
+const HAS_DYNAMIC = 'it also has other responses than static files';
 const IS_FULL = `not all of its files may have been compared, because the limit of ${MAX_FILES} was reached`;
 const ONLY_IMAGES = 'it has only images, as uploads do; if everyone may read them, add the prefix yourself';
 
@@ -25,23 +25,23 @@ export interface AssetDirectory {
 export class AssetStore {
   readonly #files = new Map<string, PathSample>();
   /** Marks, by hash, the directories that also serve dynamic responses. A collision can only suppress a suggestion. */
-  readonly #others = new Uint8Array(OTHER_SLOTS);
+  readonly #dynamicDirectories = new Uint8Array(DIRECTORY_SLOTS);
 
   /** `routeOf` gives the object that a route's key belongs to. */
   add(samples: ReadonlyMap<string, PathSample>, routeOf: (key: string) => string): void {
     for (const [key, sample] of samples) {
-      const [known, route] = [this.#files.get(key), routeOf(sample.route)];
+      const [previous, route] = [this.#files.get(key), routeOf(sample.route)];
       // A file beyond `MAX_FILES` cannot be compared between clients, so it is treated as a dynamic response.
-      if (sample.kind !== 'other' && (known || this.#files.size < MAX_FILES))
-        this.#files.set(key, mergeSamples(known, { ...sample, route }));
-      else for (const slot of slotsOf(route, sample.path)) this.#others[slot] = 1;
+      if (sample.kind !== 'other' && (previous || this.#files.size < MAX_FILES))
+        this.#files.set(key, mergeSamples(previous, { ...sample, route }));
+      else for (const slot of slotsOf(route, sample.path)) this.#dynamicDirectories[slot] = 1;
     }
   }
 
   /** Returns a route's directories with static files. The search descends until a directory is safe to suggest. */
   directoriesOf(route: string, observedMs: number): readonly AssetDirectory[] {
     const fetches = Math.ceil(observedMs / TTL_MS);
-    const whyOthers = this.#files.size < MAX_FILES ? HAS_OTHERS : IS_FULL;
+    const dynamicReason = this.#files.size < MAX_FILES ? HAS_DYNAMIC : IS_FULL;
     const search = (prefix: string, files: readonly PathSample[]): AssetDirectory[] => {
       const childOf = ({ path }: PathSample): string =>
         path.slice(0, path.indexOf('/', prefix.length + 1) + 1);
@@ -53,8 +53,8 @@ export class AssetStore {
       if (isWider || (children.size === 1 && !children.has('')) || !PLAIN_PATH.test(prefix)) return below();
       const savedRequests = files.reduce((sum, { requests }) => sum + Math.max(0, requests - fetches), 0);
       if (files.every(isImage)) return [{ prefix, files, savedRequests, whyNot: ONLY_IMAGES }];
-      const hasOthers = this.#others[slotsOf(route, prefix).at(-1) ?? 0] === 1;
-      const risk = riskOf(files) ?? (hasOthers ? whyOthers : undefined);
+      const hasDynamic = this.#dynamicDirectories[slotsOf(route, prefix).at(-1) ?? 0] === 1;
+      const risk = riskOf(files) ?? (hasDynamic ? dynamicReason : undefined);
       const whyNot = risk ?? (savedRequests === 0 ? whyNoSaving(files) : undefined);
       return [{ prefix, files, savedRequests, whyNot }, ...(risk === undefined ? [] : below())];
     };
@@ -77,7 +77,7 @@ const byRequests = (a: PathSample, b: PathSample): number => b.requests - a.requ
 function slotsOf(route: string, path: string): readonly number[] {
   let hash = hashText(route);
   const segments = path.split('/').filter(Boolean);
-  return segments.map((segment) => (hash = hashText(segment, hash)) % OTHER_SLOTS);
+  return segments.map((segment) => (hash = hashText(segment, hash)) % DIRECTORY_SLOTS);
 }
 
 function whyNoSaving(files: readonly PathSample[]): string {

@@ -1,5 +1,5 @@
 import { controlWarnings } from '../../options/access-controls/configured-controls.js';
-import type { Options } from '../../options/options.js';
+import type { Options } from '../../options/schema.js';
 import type { Problem } from '../management/api/overview.js';
 import type { Logger } from '../../shared/telemetry/logger.js';
 import type { Metrics } from '../../shared/telemetry/metrics.js';

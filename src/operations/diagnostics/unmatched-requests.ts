@@ -43,7 +43,7 @@ export function misspelledClasses(objects: PlannedObjects): readonly Problem[] {
 export function problemsOfHost(
   host: string,
   objects: PlannedObjects,
-  known: readonly Problem[],
+  allProblems: readonly Problem[],
 ): readonly Problem[] {
   const { cluster } = objects;
   const hasHost = ({ spec }: Ingress): boolean => spec.rules?.some((one) => covers(one.host, host)) ?? false;
@@ -59,7 +59,7 @@ export function problemsOfHost(
     ...withoutClass(objects)
       .filter(hasHost)
       .map((ingress) => classProblem(ingress, servedClasses(objects))),
-    ...known.filter(({ id, subject }) => subjects.has(subject) && id !== 'ClassNotServed'),
+    ...allProblems.filter(({ id, subject }) => subjects.has(subject) && id !== 'ClassNotServed'),
   ];
 }
 
@@ -67,7 +67,7 @@ export function problemsOfHost(
 export function refusedListeners(
   url: URL,
   { cluster, statuses }: PlannedObjects,
-  known: readonly Problem[],
+  allProblems: readonly Problem[],
 ): { readonly sentences: readonly string[]; readonly problems: readonly Problem[] } {
   const refused = [...statuses].flatMap(({ object, status }) => {
     if (status.shape !== 'gateway' && status.shape !== 'listenerset') return [];
@@ -82,7 +82,7 @@ export function refusedListeners(
       .filter(({ name }) => !status.listeners.some((one) => one.name === name && one.sockets.length > 0))
       .map(({ name }) => ({ id, name, subjects }));
   });
-  const errors = known.filter(
+  const errors = allProblems.filter(
     ({ severity, subject, condition }) =>
       severity === 'error' &&
       refused.some(

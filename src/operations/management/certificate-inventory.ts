@@ -2,6 +2,7 @@ import { X509Certificate } from 'node:crypto';
 
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import { ACME_KEY_PREFIX, type Certificate } from '../../shared/ir/tls.js';
+import { timestamp } from '../../shared/util/text/format-text.js';
 import type { InventoryEntry } from './api/certificates.js';
 
 /** All certificates that are served, those first that expire first. */
@@ -22,8 +23,8 @@ function describe({ key, chain }: Certificate, users: ReadonlySet<string>): read
       names: leaf.subjectAltName ?? '',
       issuer: leaf.issuer,
       serialNumber: leaf.serialNumber,
-      validFrom: timeOf(leaf.validFromDate),
-      validTo: timeOf(leaf.validToDate),
+      validFrom: timestamp(leaf.validFromDate.getTime()),
+      validTo: timestamp(leaf.validToDate.getTime()),
       sha256: leaf.fingerprint256,
       usedBy: [...users].sort(),
     },
@@ -39,17 +40,11 @@ function parse(chain: string): X509Certificate | undefined {
   }
 }
 
-function timeOf(date: Date): string {
-  return date.toISOString().replace(/\.\d+Z$/, 'Z');
-}
-
 /** By key of the certificate. */
 function usersOf({ listeners, upstreams }: ProxyConfiguration): ReadonlyMap<string, ReadonlySet<string>> {
   const users = new Map<string, Set<string>>();
   const add = (certificate: string, user: string): void => {
-    const known = users.get(certificate);
-    if (known) known.add(user);
-    else users.set(certificate, new Set([user]));
+    users.set(certificate, (users.get(certificate) ?? new Set<string>()).add(user));
   };
   for (const server of listeners.flatMap(({ servers }) => servers))
     for (const certificate of server.tls?.certificates ?? [])

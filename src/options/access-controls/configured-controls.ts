@@ -12,7 +12,7 @@ import {
 import { CONTROLS, type KnownControl } from '../../controls/definitions.js';
 import type { AccessControl, ServiceAddress } from '../../shared/ir/access-control.js';
 import { shareStructure } from '../../shared/util/collections/share-structure.js';
-import { messageOf } from '../../shared/util/errors.js';
+import { messageOf, OperatorError } from '../../shared/util/errors.js';
 import type { DecodedSections } from '../schema.js';
 import { checkRe2Syntax } from '../../shared/formats/regex/metered-regex.js';
 
@@ -67,7 +67,7 @@ export function readControls(
         key,
         shareStructure(
           known,
-          config.build(entry, { key, name, sections, readFile, checkPattern, addressOf }),
+          config.build(entry, { key, name, sections, readFile, checkPattern: checkRe2Syntax, addressOf }),
         ),
       );
     } catch (error) {
@@ -104,11 +104,15 @@ function readFile(path: string): string {
   return decodeText(readFileSync(path));
 }
 
-function checkPattern(pattern: string): void {
-  checkRe2Syntax(pattern);
-}
-
 function addressOf(service: ServiceSettings, key: string): ServiceAddress {
   if ('target' in service) throw new Error('a Service reference is not supported here; use a URL');
   return toOutsideAddress(service, key);
+}
+
+/** The controls of the configuration file. Throws ERR_CONFIG_INVALID when a file that they name cannot be used. */
+export function readUsableControls(sections: ControlSections): ConfiguredControls {
+  const { controls, problems } = readControls(sections);
+  if (problems.length === 0) return controls;
+  const list = problems.map((problem) => `\n  ${problem}`).join('');
+  throw new OperatorError('ERR_CONFIG_INVALID', `the configuration is invalid:${list}`);
 }

@@ -7,3 +7,17 @@ export function isRecord(value: unknown): value is Readonly<Record<string, unkno
 export function recordsOf(value: unknown): readonly Readonly<Record<string, unknown>>[] {
   return Array.isArray(value) ? value.filter(isRecord) : [];
 }
+
+/** Returns an object unchanged, and an empty object for any other value. */
+export function recordOf(value: unknown): Readonly<Record<string, unknown>> {
+  return isRecord(value) ? value : {};
+}
+
+/** Returns an empty object if the text is not a JSON object. */
+export function parseRecord(text: string): Readonly<Record<string, unknown>> {
+  try {
+    return recordOf(JSON.parse(text));
+  } catch {
+    return {};
+  }
+}

@@ -112,18 +112,8 @@ function seriesTables(series: readonly SeriesReport[], nowMs: number): readonly 
   ];
 }
 
-function tierRow({
-  cache,
-  provider,
-  replica,
-  objects,
-  bytes,
-  maxBytes,
-  evictions,
-  hits,
-  errors,
-  problem,
-}: TierReport): string[] {
+function tierRow(tier: TierReport): string[] {
+  const { cache, provider, replica, objects, bytes, maxBytes, evictions, hits, errors, problem } = tier;
   const figure = (value: number | undefined, format: (value: number) => string = String): string =>
     value === undefined ? '-' : format(value);
   const name = `${cache}/${provider}${replica === undefined ? '' : ` on ${replica}`}`;
@@ -199,16 +189,8 @@ function reasonsOf({ problem, answers = [] }: Explanation, wasRequested: boolean
     : ['The URL has not been requested recently, or it was purged or evicted.'];
 }
 
-function describeVariant({
-  status,
-  bytes,
-  ageSeconds,
-  freshSeconds,
-  isAlwaysRevalidated,
-  varies,
-  tags,
-  replica,
-}: StoredVariant): string {
+function describeVariant(variant: StoredVariant): string {
+  const { status, bytes, ageSeconds, freshSeconds, isAlwaysRevalidated, varies, tags, replica } = variant;
   const freshness =
     freshSeconds > 0
       ? `fresh for ${ageText(freshSeconds)}`

@@ -4,7 +4,7 @@ import { translateSnapshot } from '../../app/translation/translate-files.js';
 import { type ClusterSnapshot, EMPTY_CLUSTER } from '../../control-plane/apis/cluster-snapshot.js';
 import { readFiles, STANDARD_INPUT } from '../../control-plane/files/read-files.js';
 import { NEWEST } from '../../control-plane/files/tracked-object.js';
-import type { Options } from '../../options/options.js';
+import type { Options } from '../../options/schema.js';
 import { overlay, withDefaultAge } from '../diff/apply-objects.js';
 import { addMissingParents } from './missing-resources.js';
 import { statusProblems } from './status-problems.js';
@@ -20,15 +20,7 @@ export interface ConvertedFault {
 /** An object that is not in the input may be in the cluster, so a reference to one is no fault. */
 export function findConvertedFaults(
   objects: readonly object[],
-  {
-    Service,
-    Secret,
-    ConfigMap,
-    Namespace,
-    ReferenceGrant,
-    BackendTLSPolicy,
-    foreignPolicies = [],
-  }: ClusterSnapshot,
+  input: ClusterSnapshot,
   options: Options,
 ): readonly ConvertedFault[] {
   if (objects.length === 0) return [];
@@ -36,15 +28,12 @@ export function findConvertedFaults(
     [STANDARD_INPUT],
     Buffer.from(objects.map((one) => JSON.stringify(one)).join('\n---\n')),
   );
+  const { Service, Secret, ConfigMap, Namespace, ReferenceGrant, BackendTLSPolicy } = input;
+  const kinds = { Service, Secret, ConfigMap, Namespace, ReferenceGrant, BackendTLSPolicy };
   const referenced = {
     ...EMPTY_CLUSTER,
-    Service,
-    Secret,
-    ConfigMap,
-    Namespace,
-    ReferenceGrant,
-    BackendTLSPolicy,
-    foreignPolicies: foreignPolicies.filter(isOfKong),
+    ...kinds,
+    foreignPolicies: (input.foreignPolicies ?? []).filter(isOfKong),
   };
   const cluster = addMissingParents(
     overlay(referenced, { ...state.cluster, Namespace: new Map([...state.cluster.Namespace, ...Namespace]) }),

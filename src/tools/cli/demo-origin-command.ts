@@ -13,16 +13,10 @@ export interface DemoOriginFlags {
 export async function demoOriginCommand({ port, address }: DemoOriginFlags): Promise<void> {
   const stopped = Promise.race([once(process, 'SIGTERM'), once(process, 'SIGINT')]);
   leaveSignals();
-  let origin: DemoOrigin;
-  try {
-    origin = await DemoOrigin.listen(address, [port]);
-  } catch (cause) {
-    throw new OperatorError(
-      'ERR_LISTENER_BIND',
-      `cannot listen on ${address} port ${port}: ${messageOf(cause)}`,
-      { cause },
-    );
-  }
+  const origin = await DemoOrigin.listen(address, [port]).catch((cause: unknown) => {
+    const message = `cannot listen on ${address} port ${port}: ${messageOf(cause)}`;
+    throw new OperatorError('ERR_LISTENER_BIND', message, { cause });
+  });
   process.stdout.write(`listening on ${address}, port ${port}\n`);
   await stopped;
   await origin.close();

@@ -4,8 +4,8 @@ import { formatProblem } from '../../control-plane/files/file-problem.js';
 import { readDocument } from '../../control-plane/files/read-document.js';
 import { readFiles, STANDARD_INPUT } from '../../control-plane/files/read-files.js';
 import { NEWEST } from '../../control-plane/files/tracked-object.js';
-import { loadOptions } from '../../options/load-options.js';
-import type { Options } from '../../options/options.js';
+import { loadOptions } from '../../options/parse-options.js';
+import type { Options } from '../../options/schema.js';
 import { OperatorError } from '../../shared/util/errors.js';
 import { overlay, withAges, withDefaultAge } from '../diff/apply-objects.js';
 import { diffTranslations } from '../diff/diff-translations.js';
@@ -14,6 +14,7 @@ import { type DiffFormat, printDiff } from '../diff/print-diff.js';
 import { memoized } from '../diff/settings.js';
 import { EXIT } from './exit-codes.js';
 import { addMissingCertificates, addMissingResources } from './missing-resources.js';
+import type { Report } from './validate-command.js';
 
 export interface DiffOptions {
   readonly output?: DiffFormat;
@@ -31,13 +32,8 @@ export interface DiffOptions {
   readonly standardInput?: Buffer;
 }
 
-export interface DiffReport {
-  readonly text: string;
-  readonly exitCode: number;
-}
-
 /** `trickster-gateway diff OLD NEW`. */
-export function diffCommand(oldPath: string, newPath: string, options: DiffOptions): DiffReport {
+export function diffCommand(oldPath: string, newPath: string, options: DiffOptions): Report {
   const { common = [], standardInput } = options;
   if ([oldPath, newPath, ...common].filter((path) => path === STANDARD_INPUT).length > 1) {
     throw new OperatorError('ERR_USAGE', 'Only one input can be standard input (-)');
@@ -71,7 +67,7 @@ export function diffClusters(
   [before, after]: readonly [ClusterSnapshot, ClusterSnapshot],
   settings: Options,
   options: DiffOptions,
-): DiffReport {
+): Report {
   // The configuration file may allow filters. Assuming that it does not would hide every change to their rules.
   const classDefaults = { ...settings.classDefaults, ...(options.config === undefined && { filters: true }) };
   const translate = (cluster: ClusterSnapshot) =>

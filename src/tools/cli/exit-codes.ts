@@ -13,13 +13,6 @@ export const EXIT = {
 
 export function exitCodeOf(error: unknown): number {
   if (!(error instanceof OperatorError)) return EXIT.environment;
-  switch (error.code) {
-    case 'ERR_CONFIG_INVALID':
-    case 'ERR_CONFIG_REJECTED':
-      return EXIT.input;
-    case 'ERR_USAGE':
-      return EXIT.usage;
-    default:
-      return EXIT.environment;
-  }
+  if (error.code === 'ERR_CONFIG_INVALID' || error.code === 'ERR_CONFIG_REJECTED') return EXIT.input;
+  return error.code === 'ERR_USAGE' ? EXIT.usage : EXIT.environment;
 }

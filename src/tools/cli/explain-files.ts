@@ -5,7 +5,7 @@ import { formatProblem } from '../../control-plane/files/file-problem.js';
 import { readFiles } from '../../control-plane/files/read-files.js';
 import { NEWEST } from '../../control-plane/files/tracked-object.js';
 import { Diagnostics } from '../../operations/diagnostics/diagnostics.js';
-import { loadOptions } from '../../options/load-options.js';
+import { loadOptions } from '../../options/parse-options.js';
 import { OperatorError } from '../../shared/util/errors.js';
 import { withDefaultAge } from '../diff/apply-objects.js';
 import { EXIT } from './exit-codes.js';

@@ -1,6 +1,6 @@
 /** Finds the alerts, autoscalers and canaries that would lose the metrics of ingress-nginx, for `migrate --report`. */
-import type { Options } from '../../options/options.js';
-import { isRecord, recordsOf } from '../../shared/util/is-record.js';
+import type { Options } from '../../options/schema.js';
+import { isRecord, recordOf, recordsOf } from '../../shared/util/is-record.js';
 import { printable } from './terminal-text.js';
 
 /** The kinds that hold queries. A Canary of Flagger has built-in queries, and can name MetricTemplates. */
@@ -30,7 +30,6 @@ const UNLESS_LABELS_MATCH =
   "unless its labels match the gateway's scrape. Check job, namespace and state; Flagger needs honorLabels";
 const METRIC = new RegExp(`(?<![\\w:])${PREFIX}(\\w*)`, 'g');
 
-const recordOf = (value: unknown): Json => (isRecord(value) ? value : {});
 const namespaceOf = ({ metadata }: Json): unknown => recordOf(metadata)['namespace'] ?? 'default';
 const labelOf = (kind: unknown, namespace: unknown, name: unknown): string =>
   `${String(kind)} ${String(namespace)}/${String(name)}`;
@@ -82,8 +81,8 @@ function metricsOf(object: Json, byLabel: ReadonlyMap<string, Json>): readonly s
   const spec = recordOf(object['spec']);
   // A line break before a name is `\n` in JSON, which would look like a part of the name.
   const text = JSON.stringify(spec).replace(/\\./g, ' ');
-  const own = Array.from(text.matchAll(METRIC), ([, name = '']) => name);
-  if (object['kind'] !== 'Canary') return own;
+  const queried = Array.from(text.matchAll(METRIC), ([, name = '']) => name);
+  if (object['kind'] !== 'Canary') return queried;
   // A Canary without a provider uses Flagger's default, which is assumed to be nginx if the Canary has an `ingressRef`.
   const isOfNginx = (spec['provider'] ?? (spec['ingressRef'] === undefined ? '' : 'nginx')) === 'nginx';
   const checks = recordsOf(recordOf(spec['analysis'])['metrics']).flatMap(({ templateRef, query }) => {
@@ -93,5 +92,5 @@ function metricsOf(object: Json, byLabel: ReadonlyMap<string, Json>): readonly s
     );
     return template ? metricsOf(template, byLabel) : [];
   });
-  return [...own, ...checks];
+  return [...queried, ...checks];
 }

@@ -1,14 +1,13 @@
 import { stringify } from 'yaml';
 
 import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
+import { ROUTE_KINDS } from '../../control-plane/apis/gap-scope.js';
 import type { Kind } from '../../control-plane/apis/kinds.js';
 import { keyOf } from '../../control-plane/apis/meta.js';
 import { certificateNamesOf } from '../../control-plane/graph/references/certificate-secret.js';
 import { createLibraries } from '../../app/translation/libraries.js';
 import { configuredNames } from '../../options/configured-names.js';
 import { translateSnapshot } from '../../app/translation/translate-files.js';
-import { loadOptions } from '../../options/load-options.js';
-import type { Options } from '../../options/options.js';
 import type { ReadIngresses } from '../../app/environment/read-ingresses.js';
 import { ingressSettings, servingControllers } from '../../app/translation/translation-settings.js';
 import { formatProblem } from '../../control-plane/files/file-problem.js';
@@ -23,10 +22,11 @@ import {
 } from '../../control-plane/ingress/migrate/migrate-ingresses.js';
 import { type IngressSettings, NGINX_CONTROLLER } from '../../control-plane/ingress/settings.js';
 import { loadClientOf } from '../../app/environment/client-library.js';
+import { loadOptions } from '../../options/parse-options.js';
+import type { Options } from '../../options/schema.js';
 import type { IngressOptions } from '../../options/sections/ingress.js';
 import { OperatorError } from '../../shared/util/errors.js';
 import { isRecord, recordsOf } from '../../shared/util/is-record.js';
-import { ROUTE_KINDS } from '../migrate/attachments.js';
 import { describe, type SourceObject } from '../migrate/conversion.js';
 import { convertForeignIngresses } from '../migrate/foreign-ingresses.js';
 import { withForeignClasses } from '../migrate/ingress-annotations.js';
@@ -109,12 +109,8 @@ async function fromIngresses(
   loaded: Options,
   options: MigrateOptions,
 ): Promise<MigrateOutput> {
-  const {
-    cluster: input,
-    problems,
-    knowsSecrets,
-    exitCode,
-  } = files ? fromFiles(files) : await fromCluster(options, loaded.kubernetes.ingress);
+  const reading = files ? fromFiles(files) : await fromCluster(options, loaded.kubernetes.ingress);
+  const { cluster: input, problems, knowsSecrets, exitCode } = reading;
   const cluster = withForeignClasses(input);
   const ingress = settingsFor(loaded, cluster, options.class, input);
   const settings = { ...migrationSettings(loaded, options), ingress, knowsSecrets };
@@ -253,15 +249,11 @@ function targetsOf(policy: PlainObject | undefined): readonly string[] {
   );
 }
 
-function isSummary({ check, report }: MigrateOptions): boolean {
-  return check === true || report === true;
-}
-
 function printGateways(
   { objects, report, exitCode }: ConvertedGateways,
   options: MigrateOptions,
 ): MigrateOutput {
-  return isSummary(options)
+  return options.check === true || options.report === true
     ? { text: report, report: '', exitCode }
     : { text: print(objects, options.output), report, exitCode };
 }

@@ -9,8 +9,9 @@ import { type FileProblem, formatProblem } from '../../control-plane/files/file-
 import type { FilesState } from '../../control-plane/files/files-state.js';
 import { omittedObjects } from '../../control-plane/files/omitted-objects.js';
 import { STANDARD_INPUT } from '../../control-plane/files/read-files.js';
-import type { Options } from '../../options/options.js';
+import type { Options } from '../../options/schema.js';
 import { isRecord } from '../../shared/util/is-record.js';
+import { count } from '../../shared/util/text/format-text.js';
 import {
   type ConversionFinding,
   type ConversionSettings,
@@ -31,8 +32,8 @@ import {
 import { mayChangeTraefik } from '../migrate/traefik/installation/overlays.js';
 import { findConvertedFaults } from './converted-faults.js';
 import { EXIT } from './exit-codes.js';
-import { count } from './left-alone.js';
 import { isOfSkipped, readMigrationFiles } from './migrate-input.js';
+import { countKinds } from './migrate-report.js';
 import { DEDICATED_SUFFIX } from './missing-resources.js';
 import { isConvertedGroup, WITHOUT_KONG } from '../../control-plane/apis/foreign-policy.js';
 
@@ -207,11 +208,8 @@ export function convertGateways(
   return { objects: migration.objects, report, exitCode: EXIT.fine, migration: { ...migration, findings } };
 }
 
-function describeDefaultsOfTraefik({
-  assumesEntryPoints,
-  routerSources,
-  implementations,
-}: GatewayMigration): string {
+function describeDefaultsOfTraefik(migration: GatewayMigration): string {
+  const { assumesEntryPoints, routerSources, implementations } = migration;
   const hasRouters = routerSources.size > 0;
   if (!hasRouters && !implementations.includes('Traefik')) return '';
   const assumed = [...ASSUMED_OF_ENTRY_POINTS, ...(hasRouters ? ASSUMED_OF_INGRESS_ROUTES : [])];
@@ -300,12 +298,9 @@ export function describeFinding({ object, message, isClosed }: ConversionFinding
 }
 
 function summarize({ objects, findings, gateways, routes, routerSources }: GatewayMigration): string {
-  const kinds = [...Map.groupBy(objects, ({ kind }) => String(kind))].map(
-    ([kind, { length }]) => `${length} ${kind}`,
-  );
   const closed = findings.filter(({ isClosed }) => isClosed).length;
   const parts = [
-    `${count(gateways, 'Gateway')} and ${count(routes + routerSources.size, 'route')} became ${kinds.length > 0 ? kinds.join(', ') : 'nothing'}`,
+    `${count(gateways, 'Gateway')} and ${count(routes + routerSources.size, 'route')} became ${countKinds(objects)}`,
     ...(closed > 0 ? [`${count(closed, 'problem')} (CLOSED) to fix before all requests are served`] : []),
     ...(findings.length > closed ? [count(findings.length - closed, 'difference')] : []),
   ];

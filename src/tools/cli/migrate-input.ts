@@ -126,17 +126,17 @@ function namesIn(text: string): readonly NonNullable<Problem['object']>[] {
 /** Decides by the text alone, which may hold several objects if a `---` is lost or misplaced. */
 function mayRoute(document: string): boolean {
   const text = document.replace(/^[ \t]*#.*/gm, '');
-  const own = [...text.matchAll(/^kind: *["']?(\w+)/gm)].map(([, kind = '']) => kind);
+  const kinds = [...text.matchAll(/^kind: *["']?(\w+)/gm)].map(([, kind = '']) => kind);
   const isIdentified =
-    own.length >= Math.max(1, text.match(/^apiVersion\b/gm)?.length ?? 0) &&
-    !own.some((kind) => kind.endsWith('List'));
+    kinds.length >= Math.max(1, text.match(/^apiVersion\b/gm)?.length ?? 0) &&
+    !kinds.some((kind) => kind.endsWith('List'));
   // Deeper lines are the data of a ConfigMap, or references to other objects.
   const fields = [...(isIdentified ? text.replace(/^ {3}.*/gm, '') : text).matchAll(FIELD)];
   const isUnnamed = /^kind: *["']?[{$]/m.test(text) && !/^apiVersion: *["']?\w/m.test(text);
   const hasTargets = /\b(?:parentRefs|targetRefs?|targetSelectors|routes):/.test(text);
   return (
     isUnnamed ||
-    (hasTargets && (!isIdentified || own.some((kind) => kind.endsWith('Policy')))) ||
+    (hasTargets && (!isIdentified || kinds.some((kind) => kind.endsWith('Policy')))) ||
     fields.some(([, key, value = '']) => (key === 'kind' ? ROUTING_KIND.test(value) : isRoutingGroup(value)))
   );
 }

@@ -1,6 +1,6 @@
 import type { Finding } from '../../control-plane/ingress/migrate/finding.js';
 import type { Migration } from '../../control-plane/ingress/migrate/migrate-ingresses.js';
-import { count } from './left-alone.js';
+import { count } from '../../shared/util/text/format-text.js';
 
 /** One line for each thing that the user must know or do. */
 export function describeFindings({ served, events, hostsLosingHttps }: Migration): string {
@@ -26,12 +26,9 @@ function describeLostHttps(hosts: readonly string[]): string {
 /** One line: what came of what. */
 export function summarize(migration: Migration): string {
   const { objects, served, others } = migration;
-  const kinds = [...Map.groupBy(objects, ({ kind }) => kind)].map(
-    ([kind, { length }]) => `${length} ${kind}`,
-  );
   const { closed, different } = readinessOf(migration);
   const parts = [
-    `${count(served.length, 'Ingress', 'Ingresses')} became ${kinds.length > 0 ? kinds.join(', ') : 'nothing'}`,
+    `${count(served.length, 'Ingress', 'Ingresses')} became ${countKinds(objects)}`,
     ...(closed > 0 ? [`${closed} not served until fixed`] : []),
     ...(different > 0 ? [`${different} with differences`] : []),
     ...(others.length > 0 ? [`${others.length} of other controllers skipped`] : []),
@@ -82,4 +79,10 @@ function obstacles(findings: readonly Finding[]): readonly string[] {
     '\nwhat to look at (`migrate` without --check says why):\n',
     ...counts.map(([what, number]) => `${String(number).padStart(6)}  ${what}\n`),
   ];
+}
+
+/** Returns how many objects of each kind there are, such as `1 Gateway, 2 HTTPRoute`. */
+export function countKinds(objects: readonly { readonly kind?: unknown }[]): string {
+  const kinds = [...Map.groupBy(objects, ({ kind }) => String(kind))];
+  return kinds.map(([kind, { length }]) => `${length} ${kind}`).join(', ') || 'nothing';
 }

@@ -9,7 +9,7 @@ import { classNameOf } from '../../control-plane/apis/ingress/ingress.js';
 import { keyOf } from '../../control-plane/apis/meta.js';
 import type { FilesState } from '../../control-plane/files/files-state.js';
 import type { MigratedIngress, Migration } from '../../control-plane/ingress/migrate/migrate-ingresses.js';
-import type { Options } from '../../options/options.js';
+import type { Options } from '../../options/schema.js';
 import { describe, type Fields, type SourceObject, valueAt } from '../migrate/conversion.js';
 import { sourceOfClass } from '../migrate/ingress-annotations.js';
 import type { GatewayMigration } from '../migrate/migrate-gateways.js';
@@ -41,7 +41,7 @@ export interface TraefikIngresses {
   readonly describeUnapplied: () => string;
 }
 
-const OF_BOTH =
+const SERVED_BY_BOTH =
   "has no class, so it is converted for both ingress-nginx and Traefik. Each Gateway has only its controller's restrictions: keep them on separate addresses, or set ingressClassName";
 
 /** `files` is undefined if `cluster` was read from the API server. */
@@ -81,12 +81,12 @@ export async function readTraefik(
   const hasNginx =
     [...IngressClass.values()].some(({ spec }) => spec.controller.includes('nginx')) ||
     served.some(({ ingress, wasServedByNginx }) => wasServedByNginx && classNameOf(ingress));
-  const isOfBoth = (one: MigratedIngress): boolean =>
+  const isServedByBoth = (one: MigratedIngress): boolean =>
     hasNginx && one.wasServedByNginx && !classNameOf(one.ingress);
-  const moved = converted.filter((one) => !isOfBoth(one)).map(assessorOf(migration));
+  const moved = converted.filter((one) => !isServedByBoth(one)).map(assessorOf(migration));
   const lines = converted
-    .filter(isOfBoth)
-    .map(({ ingress }) => `DIFFERS  ${describe(ingress)}: ${OF_BOTH}\n`);
+    .filter(isServedByBoth)
+    .map(({ ingress }) => `DIFFERS  ${describe(ingress)}: ${SERVED_BY_BOTH}\n`);
   // One address cannot serve a host in two ways, so Traefik's Gateway then gets the class of `--gateways`.
   const result = lines.length === 0 ? routers : convertGateways(state, loaded, flags, keys);
   return { ...read, moved, routers: { ...result, report: lines.join('') + result.report } };

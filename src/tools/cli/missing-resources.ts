@@ -1,10 +1,10 @@
+import { ROUTE_KINDS } from '../../control-plane/apis/gap-scope.js';
 import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
 import { parseObject } from '../../control-plane/apis/validate.js';
 import { fallbackCertificate } from '../../control-plane/secrets/fallback-certificate.js';
 import { isRecord } from '../../shared/util/is-record.js';
 
-const ROUTE_KINDS = ['HTTPRoute', 'GRPCRoute', 'TLSRoute', 'TCPRoute', 'UDPRoute'] as const;
 type RouteKind = (typeof ROUTE_KINDS)[number];
 const CLASS_NAME = 'trickster';
 /** The manifests and the chart install a second class with this suffix and `addressing: service`. */

@@ -7,17 +7,17 @@ import { stringify } from 'yaml';
 
 import { decodeText } from '../../control-plane/files/decode-text.js';
 import { readFiles, STANDARD_INPUT } from '../../control-plane/files/read-files.js';
-import { loadOptions } from '../../options/load-options.js';
 import type { OptionValues } from '../../options/option-values.js';
-import type { Options } from '../../options/options.js';
+import { loadOptions } from '../../options/parse-options.js';
+import type { Options } from '../../options/schema.js';
 import { fileChanges } from '../../shared/util/async/file-changes.js';
 import { messageOf, OperatorError } from '../../shared/util/errors.js';
 import { EXIT } from './exit-codes.js';
 import { createProxyDirectory, ensureToken, recordProxy } from './local-proxies.js';
 import { type AcmeFlags, acmeHint, acmePortsOf, acmeValuesOf } from './proxy-acme.js';
-import { parseAssetPrefixes } from './proxy-assets.js';
 import {
   clusterObjects,
+  parseAssetPrefixes,
   parseBackendUrls,
   PROXY_NAME,
   type ProxySettings,

@@ -4,11 +4,10 @@ import { isIP } from 'node:net';
 import { GATEWAY_GROUP, TRICKSTER_GROUP } from '../../control-plane/apis/groups.js';
 import { ENDPOINT_ANNOTATION } from '../../control-plane/files/service-endpoints.js';
 import { ACME } from '../../control-plane/graph/references/tls-options.js';
-import { ASSET_CACHING } from '../../shared/ir/asset-recipe.js';
+import { ASSET_CACHING, MAX_ASSET_PREFIXES } from '../../shared/ir/asset-recipe.js';
 import { OperatorError } from '../../shared/util/errors.js';
 import { portOf } from './local-proxies.js';
 import { HTTPS_PORT } from './proxy-acme.js';
-import { assetRuleName } from './proxy-assets.js';
 
 /** They have the same scheme and path, and with https the same hostname. */
 type Backends = readonly [URL, ...URL[]];
@@ -206,4 +205,31 @@ function rewritesOf({ protocol, hostname, pathname }: URL, prefix?: string): rea
 
 function isAddress({ hostname }: URL): boolean {
   return hostname.startsWith('[') || isIP(hostname) !== 0;
+}
+
+/** `proxy --assets`: the path prefixes whose files are cached for all visitors. */
+export function parseAssetPrefixes(texts: readonly string[]): readonly string[] {
+  const prefixes = [...new Set(texts.map(parseAssetPrefix))];
+  if (prefixes.length > MAX_ASSET_PREFIXES)
+    throw new OperatorError('ERR_USAGE', `--assets can be given at most ${MAX_ASSET_PREFIXES} times`);
+  return prefixes;
+}
+
+function parseAssetPrefix(text: string): string {
+  const prefix = text.trim().replace(/(?<!\/)\/+$/, '');
+  if (prefix === '')
+    throw new OperatorError(
+      'ERR_USAGE',
+      '--assets must not be /, because no request would keep its cookies; name the prefix of the static files, such as /assets',
+    );
+  if (!/^\/[^*?,\s]+$/.test(prefix))
+    throw new OperatorError(
+      'ERR_USAGE',
+      `--assets must be one path prefix without wildcards, such as /assets, but is ${JSON.stringify(text)}`,
+    );
+  return prefix;
+}
+
+function assetRuleName(index: number): string {
+  return index === 0 ? 'assets' : `assets-${index + 1}`;
 }

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer, type ListenOptions } from 'node:net';
 import { isatty } from 'node:tty';
 
-import type { Options } from '../../options/options.js';
+import type { Options } from '../../options/schema.js';
 import { hasCode, OperatorError } from '../../shared/util/errors.js';
 import { claimPorts, type PortClaim } from './local-proxies.js';
 import type { ProxySettings } from './proxy-objects.js';

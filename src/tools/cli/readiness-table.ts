@@ -6,8 +6,8 @@ import { loadBalancerSettingsOf } from '../../control-plane/graph/addresses/serv
 import type { MigratedIngress, Migration } from '../../control-plane/ingress/migrate/migrate-ingresses.js';
 import type { IngressSettings } from '../../control-plane/ingress/settings.js';
 import type { PlannedEvent } from '../../control-plane/planning/events.js';
-import { count } from './left-alone.js';
 import { type ObjectProblem, plannedProblems } from '../../control-plane/planning/planned-problems.js';
+import { count } from '../../shared/util/text/format-text.js';
 import { type StrictDifference, strictDifferences } from './strict-differences.js';
 
 type Verdict = 'needs action' | 'differs' | 'unchanged';

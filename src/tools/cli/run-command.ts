@@ -6,11 +6,10 @@ import { GatewayProcess, type OperatorPorts } from '../../app/gateway-process.js
 import { lowerControlPriority } from '../../app/process/control-priority.js';
 import { trimAllocator } from '../../app/process/trim-allocator.js';
 import type { PassOutcome } from '../../control-plane/aggregation/control-pass.js';
-import { optionReloads } from '../../options/option-reloads.js';
 import type { OptionValues } from '../../options/option-values.js';
-import { OptionsFile } from '../../options/options-file.js';
-import type { Options } from '../../options/options.js';
+import { optionReloads, OptionsFile } from '../../options/options-file.js';
 import type { Input, RunOptions } from '../../options/run-options.js';
+import type { Options } from '../../options/schema.js';
 import { standardOutput, standardOutputLost } from '../../shared/telemetry/standard-output.js';
 import { OperatorError } from '../../shared/util/errors.js';
 import { releaseCompileCache } from '../../shared/util/process/compile-cache.js';

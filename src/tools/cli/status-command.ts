@@ -33,11 +33,10 @@ export function kindNamed(name: string): string {
   const known = KINDS.find(({ kind, plural }) => [kind.toLowerCase(), plural].includes(requested));
   const kind = known?.kind ?? SHORT_NAMES[requested];
   if (kind !== undefined) return kind;
-  throw new OperatorError('ERR_USAGE', `there is no kind ${JSON.stringify(name)}, but there are ${names()}`);
-}
-
-function names(): string {
-  return KINDS.map(({ kind }) => kind).join(', ');
+  throw new OperatorError(
+    'ERR_USAGE',
+    `there is no kind ${JSON.stringify(name)}, but there are ${KINDS.map(({ kind }) => kind).join(', ')}`,
+  );
 }
 
 export interface StatusOptions extends ManagementAccess {

@@ -2,7 +2,7 @@
 import type { FileProblem } from '../../control-plane/files/file-problem.js';
 import type { FilesState } from '../../control-plane/files/files-state.js';
 import { describeMissing, isDescribed, nearMiss } from '../../control-plane/files/near-miss.js';
-import { objectKey } from '../../control-plane/files/object-key.js';
+import { objectKey } from '../../control-plane/files/read-object.js';
 import { isBad, isNote } from '../../control-plane/planning/condition-state.js';
 import type { ObjectProblem } from '../../control-plane/planning/planned-problems.js';
 import type { ProblemId } from '../../shared/causes/object-problems.js';

@@ -1,10 +1,10 @@
 import { stringify } from 'yaml';
 
-import { loadOptions } from '../../options/load-options.js';
 import { translateSnapshot } from '../../app/translation/translate-files.js';
 import { formatProblem } from '../../control-plane/files/file-problem.js';
 import { readFiles } from '../../control-plane/files/read-files.js';
 import { isFallbackCertificate } from '../../control-plane/secrets/fallback-certificate.js';
+import { loadOptions } from '../../options/parse-options.js';
 import { OperatorError } from '../../shared/util/errors.js';
 import { EXIT } from './exit-codes.js';
 import { addMissingResources } from './missing-resources.js';

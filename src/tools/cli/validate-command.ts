@@ -1,3 +1,7 @@
+import { ingressOfRoute } from '../../control-plane/apis/ingress/implied-names.js';
+import { NO_OBJECT } from '../../control-plane/files/identify.js';
+import { loadOptions } from '../../options/parse-options.js';
+import type { Options } from '../../options/schema.js';
 import { describeObjectKey } from '../../shared/formats/object-keys.js';
 import { translateSnapshot } from '../../app/translation/translate-files.js';
 import { ingressSettings, servingControllers } from '../../app/translation/translation-settings.js';
@@ -8,7 +12,7 @@ import { type FileProblem, formatProblem, sortProblems } from '../../control-pla
 import type { FilesState } from '../../control-plane/files/files-state.js';
 import { missingParents } from '../../control-plane/files/missing-parents.js';
 import { readFiles } from '../../control-plane/files/read-files.js';
-import { NEWEST } from '../../control-plane/files/tracked-object.js';
+import { locate, NEWEST } from '../../control-plane/files/tracked-object.js';
 import {
   foreignAttachments,
   ignoresPolicy,
@@ -16,21 +20,21 @@ import {
 import { withMissingClasses } from '../../control-plane/ingress/migrate/classes-in-files.js';
 import { NGINX_CONTROLLER } from '../../control-plane/ingress/settings.js';
 import { controlWarnings } from '../../options/access-controls/configured-controls.js';
-import { loadOptions } from '../../options/load-options.js';
-import type { Options } from '../../options/options.js';
 import {
   acceptsAllTenants,
   restrictsByClaim,
   toRequirements,
   unrestrictedClaims,
 } from '../../shared/formats/credentials/claim-checks.js';
+import type { HttpRoute } from '../../shared/ir/http.js';
+import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
+import { backendNameOf } from '../../shared/ir/upstream.js';
+import { count } from '../../shared/util/text/format-text.js';
 import { withDefaultAge } from '../diff/apply-objects.js';
 import { acmeHints } from './acme-hints.js';
 import { EXIT } from './exit-codes.js';
 import { firewallProblems } from '../../app/translation/firewall-rules.js';
 import { gatewayClassProblems, ingressClassProblems } from '../../app/translation/class-problems.js';
-import { count, leftAlone } from './left-alone.js';
-import { http3QueueWarnings } from './http3-queues.js';
 import { likelyMistakes } from './likely-mistakes.js';
 import { addMissingParents } from './missing-resources.js';
 import { statusProblems } from './status-problems.js';
@@ -43,7 +47,6 @@ import { remedyText } from '../../shared/causes/object-problems.js';
 import { strictProblems, strictDifferences } from './strict-differences.js';
 import { listenerWarnings } from '../../options/sections/listeners.js';
 import { RouteGuards } from '../../control-plane/graph/policies/foreign/route-guards.js';
-import { locate } from '../../control-plane/files/tracked-object.js';
 
 export interface ValidateOptions {
   readonly config?: string;
@@ -242,4 +245,59 @@ function* messagesOf({ provider, jwt, oidc }: Options['authenticators'][string])
     yield 'checks neither audiences nor required_claims, so it accepts tokens that were issued for other applications';
   if (acceptsAllTenants({ issuer: jwt.issuer, keysUrl: jwt.keys_url }, required))
     yield 'checks neither the issuer nor the claim tid, so it accepts the tokens of every Entra ID tenant';
+}
+
+/** Warns once about each backend with a concurrency limit that HTTP/3 clients reach, at the first route to it. */
+function http3QueueWarnings(
+  { objects }: FilesState,
+  configuration: ProxyConfiguration,
+): readonly FileProblem[] {
+  const limited = new Set(
+    [...configuration.upstreams].flatMap(({ key, concurrency }) => (concurrency ? [key] : [])),
+  );
+  const warnings = new Map<string, FileProblem>();
+  for (const { kind, namespace, name, rules } of http3RoutesOf(configuration)) {
+    const tracked =
+      objects.get(`${kind}/${namespace}/${name}`) ??
+      objects.get(`Ingress/${namespace}/${ingressOfRoute(name)?.name ?? ''}`);
+    for (const { upstream = '' } of rules.flatMap(({ backends }) => backends)) {
+      const backend = backendNameOf(upstream);
+      if (!tracked || !limited.has(upstream) || warnings.has(backend)) continue;
+      const message = `serves HTTP/3 in front of the concurrency limit of ${backend}, where queued uploads delay other requests on their connection, even GETs to other backends, and large uploads can stall until queueTimeout. If clients upload several files at once, turn HTTP/3 off for the Gateway`;
+      warnings.set(backend, { severity: 'warning', ...locate(tracked, 'spec'), message });
+    }
+  }
+  return [...warnings.values()];
+}
+
+function http3RoutesOf({ listeners, virtualHosts, routes }: ProxyConfiguration): readonly HttpRoute[] {
+  const hosts = new Set(
+    listeners
+      .flatMap(({ servers }) => servers)
+      .flatMap(({ tls, application }) =>
+        tls?.http3 && application.type === 'http' ? application.virtualHosts : [],
+      ),
+  );
+  const keys = new Set([...virtualHosts].flatMap((host) => (hosts.has(host.key) ? host.routes : [])));
+  return [...routes].filter(({ key }) => keys.has(key));
+}
+
+const MAX_KINDS = 5;
+
+/** One line about everything that is not ours; empty when there is nothing. */
+function leftAlone({ files }: FilesState): string {
+  const counts = new Map<string, number>();
+  for (const { foreign } of files.values())
+    for (const { kind } of foreign) counts.set(kind, (counts.get(kind) ?? 0) + 1);
+  const others = counts.get(NO_OBJECT) ?? 0;
+  counts.delete(NO_OBJECT);
+  const kinds = [...counts].sort(([a, x], [b, y]) => y - x || a.localeCompare(b, 'en'));
+  const objects = kinds.reduce((sum, [, count]) => sum + count, 0);
+  const shown = kinds.slice(0, MAX_KINDS).map(([kind, count]) => `${count} ${kind}`);
+  if (kinds.length > MAX_KINDS) shown.push(`${kinds.length - MAX_KINDS} more kinds`);
+  const parts = [
+    ...(objects > 0 ? [`${count(objects, 'object')} of other kinds (${shown.join(', ')})`] : []),
+    ...(others > 0 ? [`${count(others, 'document')} for other programs`] : []),
+  ];
+  return parts.length > 0 ? `skipped: ${parts.join(' and ')}\n` : '';
 }

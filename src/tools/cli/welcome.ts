@@ -1,6 +1,6 @@
 import type { OperatorPorts } from '../../app/gateway-process.js';
 import type { PassOutcome } from '../../control-plane/aggregation/control-pass.js';
-import type { Options } from '../../options/options.js';
+import type { Options } from '../../options/schema.js';
 import type { HttpRoute, HttpRule } from '../../shared/ir/http.js';
 import type { Listener } from '../../shared/ir/listener.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';

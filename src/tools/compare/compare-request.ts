@@ -186,7 +186,7 @@ function openedAccess(olds: Samples, news: Samples): Difference | undefined {
   const after = news.find(
     (one) =>
       isSuccess(one) ||
-      refusals.every((refusal) => skipsCertificate(refusal, one)) ||
+      refusals.every((refusal) => skipsClientCertificate(refusal, one)) ||
       (isDenied && one.isLocalRedirect === true) ||
       (one.status === '401' && refusals.every(({ status }) => status === '403')) ||
       (isMissing(one) && !one.isFromProxy && !refusals.some(isMissing)),
@@ -195,7 +195,7 @@ function openedAccess(olds: Samples, news: Samples): Difference | undefined {
 }
 
 /** Whether the old address refused a client for its missing certificate, and the new one lets it reach a login or a backend. */
-function skipsCertificate(before: Observation, after: Observation): boolean {
+function skipsClientCertificate(before: Observation, after: Observation): boolean {
   if (before.requestsCertificate !== true || !/^(?:3..|40[13])$/.test(after.status)) return false;
   if (after.requestsCertificate === true)
     return /^(?:400|no response)$/.test(before.status) && after.status === '401';

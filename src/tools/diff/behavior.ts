@@ -418,7 +418,7 @@ export function without(value: object, fields: readonly string[]): object {
   return Object.fromEntries(Object.entries(value).filter(([name]) => !fields.includes(name)));
 }
 
-function byKey<V extends { readonly key: string }>(elements: Iterable<V>): ReadonlyMap<string, V> {
+export function byKey<V extends { readonly key: string }>(elements: Iterable<V>): ReadonlyMap<string, V> {
   return new Map([...elements].map((element) => [element.key, element]));
 }
 

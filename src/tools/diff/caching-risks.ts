@@ -7,7 +7,7 @@ import {
   isSafeWithCookies,
   LIFETIME_RISK,
 } from '../../control-plane/graph/policies/cache-settings.js';
-import type { HeaderEdit } from '../../control-plane/graph/policies/header-edits.js';
+import type { HeaderOperation } from '../../shared/ir/cache-policy.js';
 import type { HttpRule } from '../../shared/ir/http.js';
 import { anyNameTest } from '../../shared/util/text/name-test.js';
 
@@ -88,7 +88,10 @@ function* headerRisks(settings: CacheSettings, rule: HttpRule | undefined): Gene
 }
 
 /** The recipe for assets: a backend that sees no cookie may start a session, which must not replace the visitor's. */
-function protectsSession({ operation, name }: HeaderEdit, { stripCookies = [] }: CacheSettings): boolean {
+function protectsSession(
+  { operation, name }: HeaderOperation,
+  { stripCookies = [] }: CacheSettings,
+): boolean {
   return operation === 'remove' && name.toLowerCase() === 'set-cookie' && stripCookies.includes('*');
 }
 
@@ -114,7 +117,7 @@ function matchesEveryPath({ path }: HttpRule['matches'][number]): boolean {
 }
 
 /** Says how a change of the response hides from the cache that the response is personal. */
-function describeEdit({ operation, name, value = '' }: HeaderEdit): string | undefined {
+function describeEdit({ operation, name, value = '' }: HeaderOperation): string | undefined {
   const header = name.toLowerCase();
   const isControl = header === 'cache-control' || header === 'cdn-cache-control';
   if (isControl && !/(?:^|[\s,])(?:private|no-store)\s*(?:,|$)/i.test(value))

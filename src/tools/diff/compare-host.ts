@@ -14,7 +14,7 @@ import {
   guardOf,
   perBackend,
 } from './behavior.js';
-import { changeOf, compareBehavior } from './compare-behavior.js';
+import { changeOf, compareBehavior, remainingEntries } from './compare-behavior.js';
 import type { FindingSet } from './finding-set.js';
 import { type Change, FINDING_KINDS, type FindingKind } from './finding.js';
 import {
@@ -26,7 +26,6 @@ import {
   type PathProbe,
   pathProbes,
 } from './probes.js';
-import { remainingEntries } from './remaining-entries.js';
 import { digestOf, memoized, type Settings, settingsOf } from './settings.js';
 import type { Side } from './side.js';
 

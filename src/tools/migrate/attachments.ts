@@ -5,6 +5,7 @@ import {
   type ForeignPolicy,
   groupOfVersion,
 } from '../../control-plane/apis/foreign-policy.js';
+import type { ROUTE_KINDS } from '../../control-plane/apis/gap-scope.js';
 import type { Gateway } from '../../control-plane/apis/gateway/gateway.js';
 import type { ParentRef } from '../../control-plane/apis/gateway/references.js';
 import { keyOf } from '../../control-plane/apis/meta.js';
@@ -23,8 +24,6 @@ import {
 } from './conversion.js';
 import type { Candidates } from './envoy-gateway/effective-policies.js';
 import { RouteGuards } from '../../control-plane/graph/policies/foreign/route-guards.js';
-
-export const ROUTE_KINDS = ['HTTPRoute', 'GRPCRoute', 'TLSRoute', 'TCPRoute', 'UDPRoute'] as const;
 
 export type Route = ObjectsByKind[(typeof ROUTE_KINDS)[number]];
 export type Parent = ObjectsByKind['Gateway' | 'ListenerSet'];

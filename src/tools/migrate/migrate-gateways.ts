@@ -7,6 +7,7 @@
 
 import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
 import { isConvertedGroup } from '../../control-plane/apis/foreign-policy.js';
+import { ROUTE_KINDS } from '../../control-plane/apis/gap-scope.js';
 import { KINDS } from '../../control-plane/apis/kinds.js';
 import { keyOf } from '../../control-plane/apis/meta.js';
 import { parseObject } from '../../control-plane/apis/validate.js';
@@ -17,7 +18,7 @@ import {
 } from '../../control-plane/graph/policies/foreign/foreign-targets.js';
 import { lostPolicies } from '../../control-plane/ingress/migrate/migrate-ingresses.js';
 import { sortedBy } from '../../shared/util/collections/collections.js';
-import { Attachments, copyName, type Route, ROUTE_KINDS, type RouteAttachment } from './attachments.js';
+import { Attachments, copyName, type Route, type RouteAttachment } from './attachments.js';
 import {
   compact,
   type ConversionFinding,
@@ -216,9 +217,9 @@ function copyRoutes(
   );
   const final = variants.map((variant) => ({ ...variant, rules: ranked.get(variant) ?? variant.rules }));
   return new Map(
-    [...Map.groupBy(final, ({ route }) => route)].map(([route, own]) => [
+    [...Map.groupBy(final, ({ route }) => route)].map(([route, members]) => [
       describe(route),
-      copyRoute(own, { ...environment, route }),
+      copyRoute(members, { ...environment, route }),
     ]),
   );
 }
@@ -250,18 +251,18 @@ function copyRoute(variants: readonly Variant[], environment: RouteEnvironment):
       workspace.reportClosed(route, 'is not copied to the listeners on which its access is restricted');
       return [];
     }
-    const own = group.map(({ attachment }) => attachment);
+    const members = group.map(({ attachment }) => attachment);
     const { apiVersion, kind, metadata } = route;
     const { namespace, labels } = metadata;
     const name = workspace.freeName(kind, namespace, copyName(route));
     workspace.add({
       apiVersion,
       kind,
-      metadata: { name, namespace, ...(labels && { labels }), ...ignoredPolicies(own, environment) },
+      metadata: { name, namespace, ...(labels && { labels }), ...ignoredPolicies(members, environment) },
       spec: {
         ...route.spec,
         useDefaultGateways: undefined,
-        parentRefs: parentRefsOf(own, attached),
+        parentRefs: parentRefsOf(members, attached),
         rules: addRulePolicies(converted, { apiVersion, kind, metadata: { name, namespace } }, workspace),
       },
     });
@@ -270,8 +271,11 @@ function copyRoute(variants: readonly Variant[], environment: RouteEnvironment):
 }
 
 /** A reference to a whole Gateway is split into its listeners if the route differs among them. */
-function parentRefsOf(own: readonly RouteAttachment[], all: readonly RouteAttachment[]): readonly Fields[] {
-  return [...Map.groupBy(own, ({ ref }) => ref)].flatMap(([ref, attachments]) => {
+function parentRefsOf(
+  members: readonly RouteAttachment[],
+  all: readonly RouteAttachment[],
+): readonly Fields[] {
+  return [...Map.groupBy(members, ({ ref }) => ref)].flatMap(([ref, attachments]) => {
     const isWhole = attachments.length === all.filter((one) => one.ref === ref).length;
     return (isWhole ? attachments.slice(0, 1) : attachments).map(({ owner, listener }) => ({
       ...ref,
@@ -286,7 +290,7 @@ function parentRefsOf(own: readonly RouteAttachment[], all: readonly RouteAttach
  * rules, and must not close it a second time. It also keeps its Services, so it must ignore what the original ignores of them.
  */
 function ignoredPolicies(
-  own: readonly RouteAttachment[],
+  members: readonly RouteAttachment[],
   { attachments, route }: RouteEnvironment,
 ): Pick<NamespacedObject['metadata'], 'annotations'> {
   const ofServices = attachments.guards
@@ -296,7 +300,7 @@ function ignoredPolicies(
     );
   const names = [
     ...attachments.policiesAt(route),
-    ...own.flatMap((listener) => attachments.ofListener(listener)),
+    ...members.flatMap((listener) => attachments.ofListener(listener)),
   ]
     .filter(({ apiVersion, targetSelectors }) => isConvertedGroup(apiVersion) && targetSelectors.length > 0)
     .concat(ofServices)

@@ -48,10 +48,6 @@ export function isPathRewrite(directive: string): boolean {
   return directive.startsWith('rewrite ');
 }
 
-export function escapeRegex(text: string): string {
-  return text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
-}
-
 /** The pattern that matches a whole text wherever `pattern` matches a part of it. */
 export function toWholeText(pattern: string, anyText = '.*'): string {
   const structure = structureOf(pattern);

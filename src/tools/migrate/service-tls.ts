@@ -2,8 +2,8 @@
 
 import { isDeepStrictEqual } from 'node:util';
 
+import { ROUTE_KINDS } from '../../control-plane/apis/gap-scope.js';
 import { GATEWAY_GROUP } from '../../control-plane/apis/groups.js';
-import { ROUTE_KINDS } from './attachments.js';
 import { type Fields, problemOf, shortened, type Workspace } from './conversion.js';
 import type { SpecReader } from './spec-reader.js';
 

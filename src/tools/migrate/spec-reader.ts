@@ -156,13 +156,13 @@ export class SpecReader {
     kind: string,
     name: string | undefined,
     namespace = this.source.metadata.namespace,
-    own = this.conversion.target.namespace,
+    targetNamespace = this.conversion.target.namespace,
   ): string | undefined {
     const { workspace } = this.conversion;
     if (name !== undefined) this.conversion.require(this.source, kind, { namespace, name });
-    if (name === undefined || namespace === own) return name;
+    if (name === undefined || namespace === targetNamespace) return name;
     const copy = `${namespace}-${name}`;
-    const message = `${kind} ${namespace}/${name} is in another namespace than the converted policy: copy it to ${own}/${copy}`;
+    const message = `${kind} ${namespace}/${name} is in another namespace than the converted policy: copy it to ${targetNamespace}/${copy}`;
     workspace.reportClosed(this.source, message);
     return copy;
   }

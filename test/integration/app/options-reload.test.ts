@@ -6,8 +6,7 @@ import { expect } from 'chai';
 import { Subject } from 'rxjs';
 
 import { GatewayProcess } from '../../../src/app/gateway-process.js';
-import { optionReloads } from '../../../src/options/option-reloads.js';
-import { OptionsFile } from '../../../src/options/options-file.js';
+import { optionReloads, OptionsFile } from '../../../src/options/options-file.js';
 import { statusCommand } from '../../../src/tools/cli/status-command.js';
 import { siteOn } from '../../support/basic-objects.js';
 import { freePorts } from '../../support/free-ports.js';

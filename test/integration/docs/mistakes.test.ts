@@ -6,7 +6,7 @@ import { expect } from 'chai';
 import { watchFileProblems } from '../../../src/app/environment/connect-files.js';
 import { translateSnapshot } from '../../../src/app/translation/translate-files.js';
 import { readFiles } from '../../../src/control-plane/files/read-files.js';
-import { loadOptions } from '../../../src/options/load-options.js';
+import { loadOptions } from '../../../src/options/parse-options.js';
 import { remedyText } from '../../../src/shared/causes/object-problems.js';
 import { validateCommand } from '../../../src/tools/cli/validate-command.js';
 import { Diagnostics } from '../../../src/operations/diagnostics/diagnostics.js';

@@ -1,12 +1,8 @@
 import { Subject } from 'rxjs';
 
 import { refusal, KubeApiError } from '../../../src/control-plane/kube/client/kube-api-error.js';
-import {
-  isJsonObject,
-  textAt,
-  valueAt,
-  type JsonObject,
-} from '../../../src/control-plane/kube/client/json.js';
+import { textAt, valueAt, type JsonObject } from '../../../src/control-plane/kube/client/json.js';
+import { isRecord } from '../../../src/shared/util/is-record.js';
 
 /** Objects by path in memory, with resourceVersion and uid checks, for what reads and writes single objects. */
 export class MemoryApi {
@@ -56,7 +52,7 @@ export class MemoryApi {
     const before = this.objects.get(path);
     if (before === undefined) throw refusal(`PATCH ${path}`, 404, { reason: 'NotFound' });
     const [old, added] = [before['data'], valueAt(patch.body, 'data')];
-    const merged = isJsonObject(old) && isJsonObject(added) && { data: { ...old, ...added } };
+    const merged = isRecord(old) && isRecord(added) && { data: { ...old, ...added } };
     return this.put(path, { ...before, ...patch.body, ...merged });
   }
 
@@ -74,7 +70,7 @@ export class MemoryApi {
   put(path: string, body: object): JsonObject {
     this.#version += 1;
     const metadata = valueAt(body, 'metadata');
-    const known = isJsonObject(metadata) ? metadata : {};
+    const known = isRecord(metadata) ? metadata : {};
     const stored = structuredClone({
       ...body,
       metadata: { ...known, resourceVersion: String(this.#version) },

@@ -1,3 +1,4 @@
+import { MissingPermissions } from '../../../src/control-plane/kube/client/http-kube-client.js';
 import { KubeApiError, refusal } from '../../../src/control-plane/kube/client/kube-api-error.js';
 import type {
   KubeClient,
@@ -7,7 +8,6 @@ import type {
   Selection,
   WatchQuery,
 } from '../../../src/control-plane/kube/client/kube-client.js';
-import { MissingPermissions } from '../../../src/control-plane/kube/client/missing-permissions.js';
 import { Reachability } from '../../../src/control-plane/kube/client/reachability.js';
 import { systemClock } from '../../../src/shared/util/async/clock.js';
 import { type ApiPath, parsePath, RESOURCES } from './api-paths.js';

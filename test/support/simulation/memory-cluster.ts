@@ -2,12 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 
 import { NEVER } from 'rxjs';
 
-import {
-  isJsonObject,
-  type JsonObject,
-  textAt,
-  valueAt,
-} from '../../../src/control-plane/kube/client/json.js';
+import { type JsonObject, textAt, valueAt } from '../../../src/control-plane/kube/client/json.js';
 import { refusal } from '../../../src/control-plane/kube/client/kube-api-error.js';
 import type {
   KubeClient,
@@ -17,6 +12,7 @@ import type {
   WatchQuery,
 } from '../../../src/control-plane/kube/client/kube-client.js';
 import { systemClock } from '../../../src/shared/util/async/clock.js';
+import { isRecord } from '../../../src/shared/util/is-record.js';
 import { type ApiPath, parsePath, type Resource, RESOURCES } from './api-paths.js';
 
 interface Entry extends ApiPath {
@@ -222,11 +218,7 @@ function merge(base: JsonObject, patch: object): JsonObject {
   for (const [field, value] of Object.entries(patch) as [string, unknown][]) {
     const old = merged.get(field);
     if (value === null || value === undefined) merged.delete(field);
-    else
-      merged.set(
-        field,
-        isJsonObject(value) ? merge(isJsonObject(old) ? old : {}, value) : structuredClone(value),
-      );
+    else merged.set(field, isRecord(value) ? merge(isRecord(old) ? old : {}, value) : structuredClone(value));
   }
   return Object.fromEntries(merged);
 }

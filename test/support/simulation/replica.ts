@@ -9,7 +9,7 @@ import type { PassOutcome } from '../../../src/control-plane/aggregation/control
 import { describeGaps, type SourceGap } from '../../../src/control-plane/apis/source-gaps.js';
 import { ServedCertificates } from '../../../src/control-plane/secrets/served-certificates.js';
 import { TOKENS } from '../../../src/control-plane/tokens.js';
-import type { Options } from '../../../src/options/options.js';
+import type { Options } from '../../../src/options/schema.js';
 import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../../../src/shared/ir/proxy-configuration.js';
 import type { ApplyResult, ProxyEngine } from '../../../src/shared/ir/proxy-engine.js';
 import type { Logger } from '../../../src/shared/telemetry/logger.js';

@@ -1,6 +1,6 @@
 import { of } from 'rxjs';
 
-import type { StatusWriterOptions } from '../../../src/control-plane/status/status-writer-options.js';
+import type { StatusWriterOptions } from '../../../src/control-plane/status/status-write.js';
 import { StatusWriter } from '../../../src/control-plane/status/status-writer.js';
 import { recordingLogger } from '../kube/objects.js';
 import { CONTROLLER } from './plans.js';

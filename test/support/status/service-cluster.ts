@@ -4,12 +4,7 @@ import { publishedService } from '../../../src/app/translation/published-service
 import { DEFINITIONS, type Kind } from '../../../src/control-plane/apis/kinds.js';
 import type { Service } from '../../../src/control-plane/apis/core/service.js';
 import { serviceNameOf } from '../../../src/control-plane/graph/addresses/address-services.js';
-import {
-  isJsonObject,
-  type JsonObject,
-  textAt,
-  valueAt,
-} from '../../../src/control-plane/kube/client/json.js';
+import { type JsonObject, textAt, valueAt } from '../../../src/control-plane/kube/client/json.js';
 import { type KubeApiError, refusal } from '../../../src/control-plane/kube/client/kube-api-error.js';
 import type { ListQuery } from '../../../src/control-plane/kube/client/kube-client.js';
 import { objectPath, type ServedKind } from '../../../src/control-plane/kube/client/resource-path.js';
@@ -19,6 +14,7 @@ import { InfrastructureWriter } from '../../../src/control-plane/status/infrastr
 import { createTranslator } from '../../../src/control-plane/translation/translate.js';
 import type { Translation } from '../../../src/control-plane/translation/translation.js';
 import type { AnyObject } from '../../../src/control-plane/apis/objects.js';
+import { isRecord } from '../../../src/shared/util/is-record.js';
 import { recordingLogger } from '../kube/objects.js';
 import { ManualClock } from '../manual-clock.js';
 import { clusterFrom, objectFrom } from '../translation/cluster.js';
@@ -39,7 +35,7 @@ function pathOf(kind: Kind, id: string): string {
 
 function recordAt(object: unknown, ...path: readonly string[]): JsonObject {
   const found = valueAt(object, ...path);
-  return isJsonObject(found) ? found : {};
+  return isRecord(found) ? found : {};
 }
 
 /** A translator and a leading InfrastructureWriter. They see the objects of the API only when a test calls `observe`. */

@@ -12,7 +12,7 @@ import { FieldList } from '../../../src/engine/pipeline/exchange/message/fields.
 import { PlainRequestHead } from '../../../src/engine/pipeline/exchange/message/heads.js';
 import { explainRoute } from '../../../src/engine/pipeline/routing/explain-route.js';
 import { RoutingCompiler, sectionsOf } from '../../../src/engine/pipeline/routing/routing-compiler.js';
-import { loadOptions } from '../../../src/options/load-options.js';
+import { loadOptions } from '../../../src/options/parse-options.js';
 import type { HttpRule } from '../../../src/shared/ir/http.js';
 import { servingControllers } from '../../../src/app/translation/translation-settings.js';
 import * as k8s from '../manifests.js';

@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 
 import { MemoryCheck } from '../../../src/app/memory-check.js';
-import type { Options } from '../../../src/options/options.js';
 import { parseOptions } from '../../../src/options/parse-options.js';
+import type { Options } from '../../../src/options/schema.js';
 import type { AccessControl } from '../../../src/shared/ir/access-control.js';
 import type { CachePolicy } from '../../../src/shared/ir/cache-policy.js';
 import { EMPTY_CONFIGURATION } from '../../../src/shared/ir/proxy-configuration.js';

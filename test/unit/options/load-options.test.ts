@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { loadOptions } from '../../../src/options/load-options.js';
+import { loadOptions } from '../../../src/options/parse-options.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 
 const TEXT = 'mgmt:\n  listen_address: "ä"\n  listen_port: 9000\n';

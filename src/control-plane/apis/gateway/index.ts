@@ -13,7 +13,4 @@ export * from './references.js';
 export * from './route-filter.js';
 export * from './session-persistence.js';
 export * from './stream-route.js';
-export * from './stream-route.js';
 export * from './telemetry-policy.js';
-export * from './stream-route.js';
-export * from './stream-route.js';

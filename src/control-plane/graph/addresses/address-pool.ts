@@ -1,5 +1,6 @@
 import type { AddressPool } from '../../apis/infra/address-pool.js';
-import { sortedBy } from '../../../shared/util/collections/collections.js';
+import { appendTo, sortedBy } from '../../../shared/util/collections/collections.js';
+import type { GraphLookup } from '../context.js';
 import { notUsable } from './gateway-address.js';
 import type { AddressOutcome } from './address-outcome.js';
 import type { Condition } from '../../apis/meta.js';
@@ -8,7 +9,6 @@ import type { GatewayNode } from '../nodes/gateway-node.js';
 import { selects } from '../references/label-selector.js';
 import type { AddressRange, Libraries } from '../libraries.js';
 import { compareAge } from '../conflicts/precedence.js';
-import type { GraphLookup } from '../memory/rows.js';
 import type { Checked } from '../checks/checked.js';
 import { checkAddressPool } from '../checks/address-pool.js';
 
@@ -249,9 +249,7 @@ class Allocation {
   #take(gateway: GatewayNode, address: string): void {
     if (!this.#isFree(gateway, address)) return;
     this.#holders.set(address, gateway.id);
-    const held = this.#byGateway.get(gateway.id);
-    if (held) held.push(address);
-    else this.#byGateway.set(gateway.id, [address]);
+    appendTo(this.#byGateway, gateway.id, address);
   }
 }
 

@@ -4,10 +4,9 @@ import { gatewayConditions } from '../conditions/gateway.js';
 import { compareAge } from '../conflicts/precedence.js';
 import type { Libraries } from '../libraries.js';
 import type { GatewayNode } from '../nodes/gateway-node.js';
-import type { ListenerNode } from '../nodes/listener-node.js';
-import type { ListenerSetNode } from '../nodes/listener-set-node.js';
+import type { ListenerNode, ListenerSetNode } from '../nodes/listener-node.js';
 import { selectServiceAddresses } from './gateway-address.js';
-import type { AddressOutcome } from './address-outcome.js';
+import type { AddressOutcome, OwnPort, OwnService } from './address-outcome.js';
 import { findMissingPrivacy } from './address-scope.js';
 import { gatewayOfService, serviceNameOf } from './address-services.js';
 import { reachesOf } from './load-balancer-reach.js';
@@ -15,7 +14,6 @@ import { assignedPortOf, PodPorts, targetNumberOf } from './pod-ports.js';
 import { serviceAddresses } from './service-addresses.js';
 import { lostAnnotations, serviceTemplateOf } from './service-template.js';
 import { portKeyOf } from './socket.js';
-import type { OwnService, OwnPort } from './own-service.js';
 
 export interface OwnServiceInput {
   readonly published: Service | undefined;

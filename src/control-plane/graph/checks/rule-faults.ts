@@ -1,4 +1,6 @@
+import type { TcpRoute, TlsRoute, UdpRoute } from '../../apis/gateway/stream-route.js';
 import type { RuleFault } from '../nodes/http-rule.js';
+import { findUnsupportedField } from '../nodes/rule.js';
 
 /** The first fault of each rule of a route, by the index of the rule. */
 export type RuleFaults = readonly (RuleFault | undefined)[];
@@ -12,4 +14,9 @@ export function ruleFaults<Rule>(
 ): RuleFaults {
   const faults = rules.map((rule, index) => findFault(rule, `spec.rules[${index}]`));
   return faults.some((fault) => fault !== undefined) ? faults : NO_FAULTS;
+}
+
+/** Finds the rules that use a restricting field of a newer API version. Such a rule forwards nothing. */
+export function checkStreamRoute(route: TlsRoute | TcpRoute | UdpRoute): RuleFaults {
+  return ruleFaults(route.spec.rules, (_rule, field) => findUnsupportedField(route, field));
 }

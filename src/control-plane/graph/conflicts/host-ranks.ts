@@ -6,7 +6,7 @@
  * - A use whose route is no longer attached keeps its rank only until another namespace serves a hostname that it would take back.
  */
 
-import { compareText } from '../../../shared/util/collections/collections.js';
+import { appendTo, compareText } from '../../../shared/util/collections/collections.js';
 import { hostnameChain } from '../references/hostname.js';
 import type { Aged } from './aged.js';
 import { HTTP_PORT, HTTPS_PORT } from './challenge-routes.js';
@@ -114,11 +114,8 @@ function indexByCoveringHost(served: readonly Candidate[]): ReadonlyMap<string, 
     const ports = use.needsTrust === true ? [HTTP_PORT, HTTPS_PORT] : [use.port];
     for (const key of ports.flatMap((port) =>
       hostnames.map((hostname) => hostAt({ ...use, hostname, port })),
-    )) {
-      const known = index.get(key);
-      if (known) known.push(use);
-      else index.set(key, [use]);
-    }
+    ))
+      appendTo(index, key, use);
   }
   return index;
 }

@@ -13,7 +13,7 @@
  * class has none. The line `restored` marks a record from a backup whose owners may still arrive. Other lines are ignored.
  */
 
-import { compareText } from '../../../shared/util/collections/collections.js';
+import { appendTo, compareText } from '../../../shared/util/collections/collections.js';
 import { coversHostname, hostnameChain, printHostname } from '../references/hostname.js';
 import { HTTP_PORT, HTTPS_PORT } from './challenge-routes.js';
 import { isLeaving } from './precedence.js';
@@ -189,11 +189,8 @@ function byCoveringHost(
 ): ReadonlyMap<string, readonly RankedUse[]> {
   const index = new Map<string, RankedUse[]>();
   for (const use of [...uses.values()].filter((one) => one.role === role))
-    for (const key of hostnameChain(use.hostname).map((hostname) => hostAt({ ...use, hostname }))) {
-      const known = index.get(key);
-      if (known) known.push(use);
-      else index.set(key, [use]);
-    }
+    for (const key of hostnameChain(use.hostname).map((hostname) => hostAt({ ...use, hostname })))
+      appendTo(index, key, use);
   return index;
 }
 

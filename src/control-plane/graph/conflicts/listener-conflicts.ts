@@ -88,13 +88,13 @@ function areDistinct(listeners: readonly ListenerNode[]): boolean {
 
 function otherProtocol(port: number, competitor: ListenerNode): Verdict {
   return protocolConflict(
-    `Port ${port} is also used by ${nameOf(competitor)} with a different protocol, so neither is served`,
+    `Port ${port} is also used by ${describeListener(competitor)} with a different protocol, so neither is served`,
   );
 }
 
 function sameHostname(listener: ListenerNode, competitor: ListenerNode): Verdict {
   return hostnameConflict(
-    `${describeLocation(listener)} is also used by ${nameOf(competitor)}, so neither is served`,
+    `${describeLocation(listener)} is also used by ${describeListener(competitor)}, so neither is served`,
   );
 }
 
@@ -132,7 +132,7 @@ export function findDisplaced(
 }
 
 function alreadyUsed(listener: ListenerNode, holder: ListenerNode): Verdict {
-  return hostnameConflict(`${describeLocation(listener)} is already used by ${nameOf(holder)}`);
+  return hostnameConflict(`${describeLocation(listener)} is already used by ${describeListener(holder)}`);
 }
 
 /** A listener with an unsupported protocol or an unavailable port is rejected anyway, and conflicts with no other. */
@@ -176,7 +176,7 @@ export class PortClaims {
     if (listener.notAccepted && !(conflicts && listener.unserved)) return undefined;
     if (conflicts) {
       return protocolConflict(
-        `Port ${listener.port} is already used by ${nameOf(holder.first)} with a different protocol`,
+        `Port ${listener.port} is already used by ${describeListener(holder.first)} with a different protocol`,
       );
     }
     const same = holder.byHostname.get(listener.hostname);
@@ -255,7 +255,7 @@ function describeLocation({ port, protocol, hostname }: ListenerNode): string {
   return hasHostname ? `Port ${port} with hostname ${printHostname(hostname)}` : `Port ${port}`;
 }
 
-function nameOf(listener: ListenerNode): string {
+export function describeListener(listener: ListenerNode): string {
   const { kind, namespace, name } = listener.owner;
   return `listener ${listener.name} of ${kind} ${namespace}/${name}`;
 }

@@ -18,8 +18,7 @@ import {
   PortClaims,
   type Verdict,
 } from './listener-conflicts.js';
-import type { ListenerNode } from '../nodes/listener-node.js';
-import type { ListenerSetNode } from '../nodes/listener-set-node.js';
+import type { ListenerNode, ListenerSetNode } from '../nodes/listener-node.js';
 import { compareAge } from './precedence.js';
 
 /** The result of comparing all listeners. */
@@ -115,7 +114,7 @@ function admitGateways(
   for (const node of [...gateways].sort(compareAge)) {
     if (!node.refused) admitAll(node.listeners, claimsOf(node), verdicts);
   }
-  const accepted = gateways.filter((node) => isAccepted(acceptGateway(node, verdicts)));
+  const accepted = gateways.filter((node) => acceptGateway(node, verdicts).status === 'True');
   return { verdicts, parents: new Map(accepted.map((node) => [node.id, claimsOf(node)])) };
 }
 
@@ -174,10 +173,6 @@ function admitAll(
 }
 
 type Verdicts = ReadonlyMap<string, Verdict>;
-
-function isAccepted(condition: Condition): boolean {
-  return condition.status === 'True';
-}
 
 /** The names of the invalid listeners, and whether at least one listener is valid. */
 function validity(listeners: readonly ListenerNode[], verdicts: Verdicts) {

@@ -38,12 +38,12 @@ interface TableRead<Rows> {
  * Returns the known result while it is still valid, and otherwise a new one that reuses its unchanged parts.
  */
 export function renew<Rows, T>(
-  known: Recorded<Rows, T> | undefined,
+  previous: Recorded<Rows, T> | undefined,
   inputs: readonly unknown[],
   tables: Views<Rows>,
   compute: (lookup: Lookup<Rows>) => T,
 ): Recorded<Rows, T> {
-  if (known && sameItems(known.inputs, inputs) && stillTrue(known.reads, tables)) return known;
+  if (previous && sameItems(previous.inputs, inputs) && stillTrue(previous.reads, tables)) return previous;
   // The rules of a route mostly make the same lookups, so each is recorded once.
   const reads = new Map<string, TableRead<Rows>>();
   const result = compute({
@@ -53,7 +53,7 @@ export function renew<Rows, T>(
       return value;
     },
   });
-  return { inputs, reads: [...reads.values()], result: shareStructure(known?.result, result) };
+  return { inputs, reads: [...reads.values()], result: shareStructure(previous?.result, result) };
 }
 
 function stillTrue<Rows>(reads: readonly TableRead<Rows>[], tables: Views<Rows>): boolean {
@@ -66,9 +66,9 @@ export class RecordedMemo<Rows, T> {
   readonly #cache = new GenerationCache<Recorded<Rows, T>>();
 
   get(key: string, inputs: readonly unknown[], tables: Views<Rows>, compute: (lookup: Lookup<Rows>) => T): T {
-    const known = this.#cache.find(key);
-    const current = renew(known, inputs, tables, compute);
-    if (current !== known) this.#cache.set(key, current);
+    const previous = this.#cache.find(key);
+    const current = renew(previous, inputs, tables, compute);
+    if (current !== previous) this.#cache.set(key, current);
     return current.result;
   }
 

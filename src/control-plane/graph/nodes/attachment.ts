@@ -1,5 +1,5 @@
 import { prefixed } from '../../../shared/causes/problem-message.js';
-import { toExactLength } from '../../../shared/util/collections/collections.js';
+import { appendTo, toExactLength } from '../../../shared/util/collections/collections.js';
 import type { ParentRef } from '../../apis/gateway/references.js';
 import { GATEWAY_GROUP } from '../../apis/groups.js';
 import type { Condition } from '../../apis/meta.js';
@@ -223,10 +223,6 @@ export function listenersFor(
 
 function indexPositions(listeners: readonly ListenerNode[]): ReadonlyMap<string, readonly number[]> {
   const index = new Map<string, number[]>();
-  for (const [location, { hostname }] of listeners.entries()) {
-    const known = index.get(hostname);
-    if (known) known.push(location);
-    else index.set(hostname, [location]);
-  }
+  for (const [location, { hostname }] of listeners.entries()) appendTo(index, hostname, location);
   return index;
 }

@@ -2,6 +2,7 @@ import { atField, detailed, type Message } from '../../../shared/causes/problem-
 import type { HttpRouteFilter } from '../../apis/gateway/http-filter.js';
 import type { HeaderModifier } from '../../apis/gateway/route-filter.js';
 import { isUnsupported, writtenValue } from '../../apis/unsupported-value.js';
+import { isFieldValue } from '../policies/header-edits.js';
 import type { RuleFault } from './http-rule.js';
 import { EXTENSION_KINDS, extensionKindOf } from '../references/filter-ref.js';
 
@@ -158,16 +159,8 @@ function modifierProblem(
   if (isRequest && others.some((name) => name.toLowerCase() === 'host')) {
     return `${type} can only set Host, not add or remove it`;
   }
-  const bad = [...set, ...add].find(({ value }) => hasControlCharacter(value));
+  const bad = [...set, ...add].find(({ value }) => !isFieldValue(value));
   return bad && `${type}: the value of ${bad.name} contains a control character`;
-}
-
-function hasControlCharacter(value: string): boolean {
-  for (let index = 0; index < value.length; index++) {
-    const code = value.charCodeAt(index);
-    if (code === 0x7f || (code < 0x20 && code !== 0x09)) return true;
-  }
-  return false;
 }
 
 function pathProblem(
@@ -186,7 +179,7 @@ function pathProblem(
 }
 
 function valueProblem(type: string, modifier: string | undefined, value: string): string | undefined {
-  if (hasControlCharacter(value)) return `${type}: the path contains a control character`;
+  if (!isFieldValue(value)) return `${type}: the path contains a control character`;
   if (modifier === 'ReplacePrefixMatch' && /[?#]/.test(value)) {
     return `${type}: a prefix replacement must not contain "?" or "#"`;
   }

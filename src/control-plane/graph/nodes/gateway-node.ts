@@ -8,6 +8,16 @@ import type { Aged } from '../conflicts/aged.js';
 import type { ObjectRef } from '../../apis/object-ref.js';
 import type { WithIgnoredFields } from './unsupported-fields.js';
 
+/** A GatewayClass that this controller manages. */
+export interface ClassNode extends WithIgnoredFields {
+  readonly name: string;
+  readonly ref: ObjectRef;
+  readonly generation: number;
+  readonly accepted: Condition;
+  /** Absent when the class has bad parameters: its Gateways are not served. */
+  readonly parameters?: ClassParameters;
+}
+
 /**
  * A Gateway of a managed class, before it is compared with others. It does not hold the object, which changes
  * with every status write.

@@ -10,10 +10,9 @@ import type { TcpRoute, TlsRoute, UdpRoute } from '../../apis/gateway/stream-rou
 import { SOLVER_NAMESPACES, type WithWildcardKinds } from '../../apis/ingress/implied-names.js';
 import { objectRefOf } from '../../apis/object-ref.js';
 import { createdAtOf } from '../conflicts/precedence.js';
-import type { GraphContext, Scope } from '../context.js';
+import type { GraphContext, GraphLookup, Rows, Scope } from '../context.js';
 import { Dependents } from '../memory/dependents.js';
 import { type Recorded, renew, type Tables } from '../memory/lookup.js';
-import type { GraphLookup, Rows } from '../memory/rows.js';
 import { attachRoute, type ParentNode } from './attachment.js';
 import type { RulesVerdict } from './http-rule.js';
 import type { RouteKind } from './route-kind.js';

@@ -1,12 +1,15 @@
 import type { WildcardKind } from '../../apis/ingress/implied-names.js';
 import type { LabelSelector } from '../../apis/label-selector.js';
 import type { Condition } from '../../apis/meta.js';
+import type { ObjectRef } from '../../apis/object-ref.js';
+import type { Aged } from '../conflicts/aged.js';
 import type { ListenerCertificate } from '../references/certificate-node.js';
 import type { ClientValidationNode } from './client-validation-node.js';
 import type { TlsParameters } from '../../../shared/formats/tls/tls-parameters.js';
 import type { IngressHandshake } from '../../../shared/ir/listener.js';
 import type { FilterNode } from './http-rule.js';
 import type { RouteKind } from './route-kind.js';
+import type { WithIgnoredFields } from './unsupported-fields.js';
 
 /** One listener of a Gateway or ListenerSet on its own, before it is compared with others. */
 export interface ListenerNode {
@@ -69,4 +72,15 @@ export interface TerminationSpec {
   /** Set if the Gateway requires client certificates by default, which does not apply to this listener. */
   readonly skippedValidation?: Condition;
   readonly revocationWarning?: Condition;
+}
+
+/** A ListenerSet whose parent is one of our Gateways (GEP-1713). */
+export interface ListenerSetNode extends Aged, WithIgnoredFields {
+  readonly ref: ObjectRef;
+  readonly generation: number;
+  /** `namespace/name` of the parent. */
+  readonly gateway: string;
+  /** Whether `spec.allowedListeners` of the parent allows it. */
+  readonly allowed: boolean;
+  readonly listeners: readonly ListenerNode[];
 }

@@ -4,16 +4,14 @@ import { GATEWAY_GROUP } from '../../apis/groups.js';
 import type { WithOwnHandshakes, WithWildcardKinds } from '../../apis/ingress/implied-names.js';
 import type { Scope } from '../context.js';
 import type { GatewayNode } from './gateway-node.js';
-import type { GatewayScope } from './gateway-scope.js';
 import { selects } from '../references/label-selector.js';
-import { toListenerNodes } from './listener.js';
-import type { ListenerNode, ListenerOwner } from './listener-node.js';
+import { type GatewayScope, toListenerNodes } from './listener.js';
+import type { ListenerNode, ListenerOwner, ListenerSetNode } from './listener-node.js';
 import { objectRefOf } from '../../apis/object-ref.js';
 import { createdAtOf } from '../conflicts/precedence.js';
 import { ignoredFieldsOf } from './unsupported-fields.js';
 import type { Checked } from '../checks/checked.js';
 import { checkListeners, type ListenerCheck } from '../checks/listeners.js';
-import type { ListenerSetNode } from './listener-set-node.js';
 
 /** The `namespace/name` of the parent Gateway. Undefined if the parent is not a Gateway. */
 export function parentOf({ metadata, spec }: ListenerSet): string | undefined {

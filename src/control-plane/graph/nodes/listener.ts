@@ -15,11 +15,17 @@ import { type ListenerCertificate, toListenerCertificate } from '../references/c
 import { resolveCertificates } from '../references/certificate.js';
 import { normalizeHostname } from '../references/hostname.js';
 import { readTlsParameters } from '../references/tls-options.js';
+import type { ClassParameters } from './class-parameters.js';
 import { resolveClientValidation } from './client-validation.js';
-import type { GatewayScope } from './gateway-scope.js';
 import { responseHeadersProblem } from './filter-faults.js';
 import type { FilterNode } from './http-rule.js';
 import type { ListenerNode, ListenerOwner, PortProtocol, TerminationSpec } from './listener-node.js';
+
+/** The scope of what belongs to one Gateway. */
+export interface GatewayScope extends Scope {
+  readonly gateway: Gateway;
+  readonly parameters: ClassParameters;
+}
 
 const PORT_PROTOCOLS: Readonly<Record<string, PortProtocol>> = {
   HTTP: 'http',

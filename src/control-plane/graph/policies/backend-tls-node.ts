@@ -1,3 +1,4 @@
+import type { SubjectAltName } from '../../../shared/ir/tls.js';
 import type { Condition } from '../../apis/meta.js';
 import type { Aged } from '../conflicts/aged.js';
 import type { ObjectRef } from '../../apis/object-ref.js';
@@ -31,14 +32,9 @@ export interface BackendTlsSettings extends HandshakeSettings {
   readonly serverName: string;
   /** PEM; absent: the roots of the system. */
   readonly caBundle?: string;
-  readonly subjectAltNames: readonly SubjectAltNameSetting[];
+  readonly subjectAltNames: readonly SubjectAltName[];
   /** Key of {@link BackendTlsNode.certificate}. */
   readonly clientCertificate?: string;
-}
-
-export interface SubjectAltNameSetting {
-  readonly type: 'hostname' | 'uri';
-  readonly value: string;
 }
 
 /** The policies of one Service: of its ports, and of the whole of it. */

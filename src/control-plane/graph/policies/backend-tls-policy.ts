@@ -1,4 +1,5 @@
 import { atField, joinMessages } from '../../../shared/causes/problem-message.js';
+import type { SubjectAltName } from '../../../shared/ir/tls.js';
 import type { BackendTlsPolicy } from '../../apis/gateway/backend-tls-policy.js';
 import type { LocalObjectReference } from '../../apis/gateway/references.js';
 import type { Condition } from '../../apis/meta.js';
@@ -11,7 +12,7 @@ import { createdAtOf } from '../conflicts/precedence.js';
 import type { Scope } from '../context.js';
 import { ignoredFieldsOf } from '../nodes/unsupported-fields.js';
 import { readCaBundle } from '../references/ca-bundle.js';
-import type { BackendTlsNode, BackendTlsTarget, SubjectAltNameSetting } from './backend-tls-node.js';
+import type { BackendTlsNode, BackendTlsTarget } from './backend-tls-node.js';
 import { readTlsOptions } from './backend-tls-options.js';
 
 export function resolveBackendTlsPolicy(
@@ -92,9 +93,9 @@ function resolveCaBundle(
     : backendTlsConditions.invalidCaCertificateRef(message);
 }
 
-function subjectAltNamesOf({ spec }: BackendTlsPolicy): readonly SubjectAltNameSetting[] {
+function subjectAltNamesOf({ spec }: BackendTlsPolicy): readonly SubjectAltName[] {
   return (spec.validation.subjectAltNames ?? []).flatMap(
-    ({ type, hostname, uri }): readonly SubjectAltNameSetting[] => {
+    ({ type, hostname, uri }): readonly SubjectAltName[] => {
       if (type === 'Hostname') return hostname === undefined ? [] : [{ type: 'hostname', value: hostname }];
       return uri === undefined ? [] : [{ type: 'uri', value: uri }];
     },

@@ -1,6 +1,6 @@
-import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
+import type { CachePolicy, HeaderOperation } from '../../../shared/ir/cache-policy.js';
 import { SAFE_BYPASS } from '../../../shared/ir/cache-sharing.js';
-import { type HeaderEdit, mergeEdits } from './header-edits.js';
+import { mergeEdits } from './header-edits.js';
 
 /** The caching and forwarding settings of one policy, or of several merged. An absent field sets nothing. */
 export type CacheSettings = Partial<Omit<CachePolicy, 'key'>>;
@@ -29,7 +29,7 @@ export const FOLDED = ['requestHeaders', 'responseHeaders', 'corsHeaders'] as co
 
 /** The more specific settings over the less specific ones, field by field. Lists replace as a whole. */
 export function mergeCacheSettings(base: CacheSettings, specific: CacheSettings): CacheSettings {
-  const folded = FOLDED.flatMap((name): [string, readonly HeaderEdit[]][] => {
+  const folded = FOLDED.flatMap((name): [string, readonly HeaderOperation[]][] => {
     const edits = mergeEdits(base[name], specific[name]);
     return edits ? [[name, edits] as const] : [];
   });

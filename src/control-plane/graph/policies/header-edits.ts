@@ -1,10 +1,4 @@
-/** One change of the header fields of a message. */
-export interface HeaderEdit {
-  readonly operation: 'set' | 'append' | 'remove';
-  readonly name: string;
-  /** Absent for `remove`. */
-  readonly value?: string;
-}
+import type { HeaderOperation } from '../../../shared/ir/cache-policy.js';
 
 type HeaderMap = Readonly<Record<string, string>>;
 
@@ -27,15 +21,15 @@ export function isFieldName(name: string): boolean {
 }
 
 /** RFC 9110 §5.5. */
-function isFieldValue(value: string): boolean {
+export function isFieldValue(value: string): boolean {
   return !/[\u0000-\u0008\u000a-\u001f\u007f]/.test(value);
 }
 
-export function toEdits(map: HeaderMap): readonly HeaderEdit[] {
+export function toEdits(map: HeaderMap): readonly HeaderOperation[] {
   return sortedEdits(Object.entries(map).map(([key, value]) => toEdit(key, value)));
 }
 
-function toEdit(key: string, value: string): HeaderEdit {
+function toEdit(key: string, value: string): HeaderOperation {
   if (key.startsWith('-')) return { operation: 'remove', name: key.slice(1) };
   if (key.startsWith('+')) return { operation: 'append', name: key.slice(1), value };
   return { operation: 'set', name: key, value };
@@ -46,9 +40,9 @@ function toEdit(key: string, value: string): HeaderEdit {
  * give.
  */
 export function mergeEdits(
-  base: readonly HeaderEdit[] | undefined,
-  specific: readonly HeaderEdit[] | undefined,
-): readonly HeaderEdit[] | undefined {
+  base: readonly HeaderOperation[] | undefined,
+  specific: readonly HeaderOperation[] | undefined,
+): readonly HeaderOperation[] | undefined {
   if (!base || !specific) return specific ?? base;
   const byName = new Map(base.map((change) => [change.name.toLowerCase(), change]));
   for (const change of specific) {
@@ -59,12 +53,12 @@ export function mergeEdits(
 }
 
 /** Appending to a set value sets both. Appending to a removed header sets only the new value. */
-function foldEdit(before: HeaderEdit | undefined, change: HeaderEdit): HeaderEdit {
+function foldEdit(before: HeaderOperation | undefined, change: HeaderOperation): HeaderOperation {
   if (change.operation !== 'append' || before === undefined) return change;
   if (before.operation === 'remove') return { ...change, operation: 'set' };
   return { ...before, value: `${before.value ?? ''}, ${change.value ?? ''}` };
 }
 
-function sortedEdits(changes: readonly HeaderEdit[]): readonly HeaderEdit[] {
+function sortedEdits(changes: readonly HeaderOperation[]): readonly HeaderOperation[] {
   return [...changes].sort((a, b) => (a.name.toLowerCase() < b.name.toLowerCase() ? -1 : 1));
 }

@@ -1,8 +1,9 @@
+import { sortedBy } from '../../../shared/util/collections/collections.js';
 import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
 import type { TelemetryPolicy } from '../../apis/gateway/telemetry-policy.js';
 import { BackendUseFinder, type BackendUse } from './backend-use.js';
 import { cachePlacements, resolveCachePolicy, type CachePolicyNode } from './cache-policy.js';
-import type { GraphContext } from '../context.js';
+import type { GraphContext, Rows } from '../context.js';
 import type { Tables } from '../memory/lookup.js';
 import { reuseMap } from '../memory/reuse-map.js';
 import { DerivedMap } from '../memory/derived-map.js';
@@ -10,7 +11,6 @@ import { StableValues } from '../memory/memo.js';
 import type { RouteNode, ResolvedRoute } from '../nodes/route.js';
 import { routeCacheSettings, type RuleCacheSettings } from './route-cache-settings.js';
 import { Interner } from '../../../shared/util/collections/interner.js';
-import type { Rows } from '../memory/rows.js';
 import type { BackendTlsResolution } from './resolve-backend-tls.js';
 import {
   type Telemetry,
@@ -24,9 +24,8 @@ import {
   type TricksterTraffic,
 } from './trickster-traffic/trickster-traffic-resolver.js';
 import { BackendSettingsResolver, type BackendCoverage } from './backends/backend-settings-resolver.js';
-import { AffectedRoutes, type RulesByGateway } from './affected-routes.js';
+import { AffectedRoutes, type KeySet, type RulesByGateway } from './affected-routes.js';
 import { AttachedPolicies, type PolicyAttachments } from './attached-policies.js';
-import type { KeySet } from './counted-keys.js';
 import type { TricksterCachePolicy } from '../../apis/policy/trickster-cache-policy.js';
 import type { ClassParameters } from '../nodes/class-parameters.js';
 import type { List } from '../../../shared/util/collections/list.js';
@@ -135,7 +134,7 @@ export class PolicyResolver {
   }
 
   #resolveTraffic({ cluster, tables }: PolicyInput, use: BackendUse): readonly TrafficPolicyNode[] {
-    return sorted(cluster.XBackendTrafficPolicy).map(([key, policy]) =>
+    return sortedBy(cluster.XBackendTrafficPolicy, ([key]) => key).map(([key, policy]) =>
       this.#traffic.keep(
         key,
         resolveTrafficPolicy(policy, use, {
@@ -165,8 +164,4 @@ export class PolicyResolver {
 
 function namesCache({ cacheName, negativeCacheName }: ClassParameters): boolean {
   return cacheName !== undefined || negativeCacheName !== undefined;
-}
-
-function sorted<V>(objects: ReadonlyMap<string, V>): readonly (readonly [string, V])[] {
-  return [...objects].sort(([a], [b]) => (a < b ? -1 : 1));
 }

@@ -1,10 +1,9 @@
 import type { BackendTlsPolicy } from '../../apis/gateway/backend-tls-policy.js';
 import { compareAge } from '../conflicts/precedence.js';
-import type { GraphContext } from '../context.js';
+import type { GraphContext, Rows } from '../context.js';
 import { RecordedMemo, type Tables } from '../memory/lookup.js';
 import { GraphCaches } from '../memory/graph-caches.js';
 import { Memo } from '../memory/memo.js';
-import type { Rows } from '../memory/rows.js';
 import { resolveBackendTlsPolicy } from './backend-tls-policy.js';
 import type { BackendTlsNode, BackendTlsTarget, ServiceTls } from './backend-tls-node.js';
 

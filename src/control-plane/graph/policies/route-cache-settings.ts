@@ -1,7 +1,7 @@
+import { serviceKeysOf } from './backends/backend-settings-resolver.js';
 import { FOLDED, handlerOf, mergeCacheSettings, type CacheSettings } from './cache-settings.js';
 import type { ClassParameters } from '../nodes/class-parameters.js';
 import { type SeriesParameters, seriesParametersOf } from '../nodes/class-series-parameters.js';
-import type { ResolvedBackend } from '../references/resolved-backend.js';
 import type { HttpRuleNode } from '../nodes/http-route.js';
 import type { RouteNode } from '../nodes/route.js';
 import { listenerKeysOf, targetKeysOf } from './policy-target.js';
@@ -101,17 +101,10 @@ function backendLayers(
 ): ReadonlyMap<number, Layers> {
   const result = new Map<number, Layers>();
   for (const [index, { backend }] of backends.entries()) {
-    const policies = policiesOfService(backend, winners);
+    const policies = winners.find(serviceKeysOf(backend));
     if (policies.length > 0) result.set(index, layers.with(policies));
   }
   return result;
-}
-
-function policiesOfService(backend: ResolvedBackend, winners: Winners): readonly PolicyInputs[] {
-  if (!('target' in backend)) return [];
-  const { namespace, service, portName } = backend.target;
-  const key = `Service/${namespace}/${service}`;
-  return winners.find(portName === '' ? [key] : [key, `${key}/${portName}`]);
 }
 
 /** A policy and the target through which it applies. */

@@ -1,7 +1,8 @@
+import type { HeaderOperation } from '../../../shared/ir/cache-policy.js';
 import type { TricksterCachePolicy } from '../../apis/policy/trickster-cache-policy.js';
 import { parseDuration } from '../../../shared/util/text/duration.js';
 import type { CacheSettings } from './cache-settings.js';
-import { findBadEdit, type HeaderEdit, isFieldName, toEdits } from './header-edits.js';
+import { findBadEdit, isFieldName, toEdits } from './header-edits.js';
 
 type Spec = TricksterCachePolicy['spec'];
 
@@ -41,7 +42,7 @@ export function duration(toSettings: (ms: number) => CacheSettings): Reader<stri
 }
 
 export function edits(
-  toSettings: (edits: readonly HeaderEdit[]) => CacheSettings,
+  toSettings: (edits: readonly HeaderOperation[]) => CacheSettings,
 ): Reader<Readonly<Record<string, string>>> {
   return (map) => findBadEdit(map) ?? toSettings(toEdits(map));
 }

@@ -1,12 +1,8 @@
 import { isForbiddenLocalAddress } from '../../../shared/formats/network/local-address.js';
-import type { GraphLookup } from '../memory/rows.js';
+import type { NamespacedName } from '../../../shared/formats/object-keys.js';
+import type { GraphLookup } from '../context.js';
 import type { GraphSettings } from '../settings.js';
 import type { NamedEndpoint } from './named-endpoint.js';
-
-export interface ServiceName {
-  readonly namespace: string;
-  readonly name: string;
-}
 
 /**
  * Why a namespaced object may not point the gateway at this host name or IP address; undefined when it may. What a name
@@ -38,7 +34,7 @@ export function namedEndpoint(
  * `[POD.]NAME.NAMESPACE` (by the search path) and names in another cluster domain look like public names, so they count
  * only if that Service exists.
  */
-export function serviceNamedBy(host: string, lookup: GraphLookup): ServiceName | undefined {
+export function serviceNamedBy(host: string, lookup: GraphLookup): NamespacedName | undefined {
   const labels = plainHost(host).split('.');
   const svc = labels.indexOf('svc', 2);
   const end = svc < 0 ? labels.length : svc;

@@ -1,10 +1,11 @@
+import type { NamespacedName } from '../../../shared/formats/object-keys.js';
 import type { Service, ServicePort } from '../../apis/core/service.js';
 import type { Scope } from '../context.js';
-import { type ServiceName, findDestinationFault, serviceNamedBy } from './destination.js';
+import { findDestinationFault, serviceNamedBy } from './destination.js';
 
 /** Where a Service of type ExternalName leads. */
 type ExternalDestination =
-  { readonly service: ServiceName } | { readonly port: ServicePort } | { readonly problem: string };
+  { readonly service: NamespacedName } | { readonly port: ServicePort } | { readonly problem: string };
 
 /** Why such a Service is not a backend by default: the rest of a sentence that begins with its name. */
 export const NO_EXTERNAL_NAME =

@@ -2,7 +2,7 @@ import { absentObject, prefixed, type WithMessage } from '../../../shared/causes
 import type { FilterControl } from '../../../controls/filter/config.js';
 import type { HttpRouteFilter } from '../../apis/gateway/http-filter.js';
 import { TRICKSTER_GROUP } from '../../apis/groups.js';
-import type { GraphLookup } from '../memory/rows.js';
+import type { GraphLookup } from '../context.js';
 
 /** The kinds that an ExtensionRef in a rule can name. */
 export const EXTENSION_KINDS: readonly string[] = ['TricksterFilter', 'TricksterTrafficPolicy'];

@@ -3,8 +3,8 @@ import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
 import { GATEWAY_GROUP } from '../../apis/groups.js';
 import { objectRefOf, type ObjectRef } from '../../apis/object-ref.js';
 import { nearestKey } from '../../../shared/util/text/nearest-key.js';
+import type { Rows } from '../context.js';
 import type { Tables } from '../memory/lookup.js';
-import type { Rows } from '../memory/rows.js';
 import type { AnyRoute } from '../nodes/kind-resolver.js';
 import type { List } from '../../../shared/util/collections/list.js';
 

@@ -1,6 +1,4 @@
-import type { HttpRouteFilter } from '../../apis/gateway/http-filter.js';
-import type { HttpHeaderMatch } from '../../apis/gateway/http-route.js';
-import type { HttpRouteRule } from '../../apis/gateway/index.js';
+import type { HttpHeaderMatch, HttpRouteFilter, HttpRouteRule } from '../../apis/gateway/index.js';
 import type { TricksterTrafficPolicy } from '../../apis/policy/traffic/trickster-traffic-policy.js';
 import type { TricksterCachePolicy } from '../../apis/policy/trickster-cache-policy.js';
 import type { TlsOptions } from '../../graph/references/tls-options.js';

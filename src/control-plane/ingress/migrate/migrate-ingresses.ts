@@ -8,9 +8,9 @@
  */
 import { chunksOf } from '../../../shared/util/collections/collections.js';
 import { isRecord } from '../../../shared/util/is-record.js';
+import { escapeRegex } from '../../../shared/util/text/format-text.js';
 import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
-import type { HttpPathMatch, HttpRoute } from '../../apis/gateway/http-route.js';
-import type { ListenerSet } from '../../apis/gateway/index.js';
+import type { HttpPathMatch, HttpRoute, ListenerSet } from '../../apis/gateway/index.js';
 import { ingressOfRoute } from '../../apis/ingress/implied-names.js';
 import type { Ingress } from '../../apis/ingress/index.js';
 import { type Kind, KINDS } from '../../apis/kinds.js';
@@ -48,7 +48,7 @@ function withPlainPaths(route: HttpRoute): HttpRoute {
 function toPlainPath(path: HttpPathMatch): HttpPathMatch {
   const { type, value } = path;
   if (type === 'RegularExpression' || !REFUSED.test(value)) return path;
-  const literal = value.replace(/[\\^$.|?*+()[\]{}]/g, '\\$&');
+  const literal = escapeRegex(value);
   return {
     type: 'RegularExpression',
     value: type === 'Exact' ? literal : `${literal.replace(/\/$/, '')}(/.*)?`,
@@ -65,7 +65,7 @@ function issuersFor(
   { metadata }: ListenerSet,
   ingresses: readonly ServedIngress[],
 ): { readonly annotations?: Readonly<Record<string, string>> } {
-  const given = ingresses
+  const input = ingresses
     .filter(
       ({ ingress }) => ingress.metadata.namespace === metadata.namespace && ingress.spec.tls !== undefined,
     )
@@ -73,7 +73,7 @@ function issuersFor(
       Object.entries(ingress.metadata.annotations ?? {}).filter(([name]) => name.startsWith(PREFIX)),
     )
     .find((annotations) => annotations.length > 0);
-  return given ? { annotations: Object.fromEntries(given) } : {};
+  return input ? { annotations: Object.fromEntries(input) } : {};
 }
 
 export interface Migration {
@@ -130,15 +130,15 @@ const SHARED: readonly string[] = ['Gateway', 'ListenerSet'];
 
 const FIRST: readonly Kind[] = ['Gateway', 'ListenerSet', 'HTTPRoute'];
 
-export function migrateIngresses(given: ClusterSnapshot, settings: MigrationSettings): Migration {
+export function migrateIngresses(input: ClusterSnapshot, settings: MigrationSettings): Migration {
   const ingress = { ...settings.ingress, isConverting: true, namesLocations: false };
   const expander = new IngressExpander(ingress, { ...settings, ignoresState: true });
-  const { implied: all, ingresses, events } = expander.expand(withMissingClasses(given));
+  const { implied: all, ingresses, events } = expander.expand(withMissingClasses(input));
   // The content of a Secret is never printed.
   const implied = all.filter((one) => one.kind !== 'Secret');
-  const names = new PlainNames(settings, namesIn(given));
-  const authorities = new MissingAuthorities(given.Secret, settings.knowsSecrets);
-  const differences = findDifferences(ingresses, given, settings);
+  const names = new PlainNames(settings, namesIn(input));
+  const authorities = new MissingAuthorities(input.Secret, settings.knowsSecrets);
+  const differences = findDifferences(ingresses, input, settings);
   const toPlain = (object: PrintedObject): PlainObject => ({
     apiVersion: object.apiVersion,
     kind: object.kind,
@@ -180,12 +180,12 @@ export function migrateIngresses(given: ClusterSnapshot, settings: MigrationSett
       differences: differences.get(served) ?? [],
       routes: routes.get(keyOf(served.ingress)) ?? [],
       findings: [
-        ...assessIngress(served, given.Service, settings.allowsExternalNames),
+        ...assessIngress(served, input.Service, settings.allowsExternalNames),
         ...authorities.assess(served),
-        ...lostPolicies(served.ingress, routes.get(keyOf(served.ingress)) ?? [], given),
+        ...lostPolicies(served.ingress, routes.get(keyOf(served.ingress)) ?? [], input),
       ],
     })),
-    others: notServed(given, ingresses),
+    others: notServed(input, ingresses),
     hostsLosingHttps: usesFallback ? hostsOnFallback(ingresses) : [],
     events,
   };

@@ -69,3 +69,13 @@ function codeOf(status: number): ErrorCode {
   if (status === 409) return 'ERR_CONFLICT';
   return 'ERR_API';
 }
+
+/** Resolves with undefined if the API server responds with 404. */
+export async function unlessNotFound<T>(request: Promise<T>): Promise<T | undefined> {
+  try {
+    return await request;
+  } catch (error) {
+    if (isStatus(error, 404)) return undefined;
+    throw error;
+  }
+}

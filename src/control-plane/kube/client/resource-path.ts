@@ -36,3 +36,5 @@ export const CRDS_PATH = '/apis/apiextensions.k8s.io/v1/customresourcedefinition
 export function crdPath({ plural, group }: Pick<ServedKind, 'plural' | 'group'>): string {
   return `${CRDS_PATH}/${plural}.${group}`;
 }
+
+export const CONFIG_MAPS = { group: '', version: 'v1', plural: 'configmaps', namespaced: true };

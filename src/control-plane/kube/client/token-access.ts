@@ -1,5 +1,6 @@
+import { isRecord } from '../../../shared/util/is-record.js';
 import { TRICKSTER_GROUP } from '../../apis/groups.js';
-import { isJsonObject, valueAt, textAt } from './json.js';
+import { valueAt, textAt } from './json.js';
 import type { KubeClient } from './kube-client.js';
 
 /** What the API server says of a token. */
@@ -22,7 +23,7 @@ export async function reviewToken(
   });
   const user = valueAt(review, 'status', 'user');
   const caller = textAt(user, 'username');
-  if (valueAt(review, 'status', 'authenticated') !== true || !isJsonObject(user) || caller === undefined)
+  if (valueAt(review, 'status', 'authenticated') !== true || !isRecord(user) || caller === undefined)
     return { status: 401, reason: 'the API server rejected the token' };
   const { uid, groups, extra } = user;
   const attributes = { group: TRICKSTER_GROUP, resource: 'cachepurges', verb: 'create' };

@@ -3,7 +3,8 @@ import { BehaviorSubject, type Observable } from 'rxjs';
 import type { Logger } from '../../../shared/telemetry/logger.js';
 import type { Clock } from '../../../shared/util/async/clock.js';
 import { messageOf } from '../../../shared/util/errors.js';
-import { isJsonObject, type JsonObject, numberAt, textAt, valueAt } from '../client/json.js';
+import { isRecord } from '../../../shared/util/is-record.js';
+import { type JsonObject, numberAt, textAt, valueAt } from '../client/json.js';
 import { isStatus } from '../client/kube-api-error.js';
 import type { KubeClient } from '../client/kube-client.js';
 import { collectionPath, objectPath } from '../client/resource-path.js';
@@ -271,7 +272,7 @@ interface Lease {
 function parseLease(raw: unknown): Lease {
   const metadata = valueAt(raw, 'metadata');
   return {
-    metadata: isJsonObject(metadata) ? metadata : {},
+    metadata: isRecord(metadata) ? metadata : {},
     holder: textAt(raw, 'spec', 'holderIdentity') ?? '',
     durationMs: (numberAt(raw, 'spec', 'leaseDurationSeconds') ?? 0) * 1000,
     acquireTime: textAt(raw, 'spec', 'acquireTime'),

@@ -7,6 +7,7 @@ import { TokenBucket } from '../../../shared/util/async/token-bucket.js';
 import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
 import { messageOf } from '../../../shared/util/errors.js';
 import { cutText, trimEnd } from '../../../shared/util/text/cut-text.js';
+import { timestamp } from '../../../shared/util/text/format-text.js';
 import { numberAt } from '../client/json.js';
 import { isStatus, KubeApiError } from '../client/kube-api-error.js';
 import type { KubeClient } from '../client/kube-client.js';
@@ -187,11 +188,6 @@ function eventName({ object, type, reason, message }: ObjectEvent): string {
   // An object may have a name of 253 characters itself; no part of a name may end in a dot or dash.
   const prefix = trimEnd(object.name.slice(0, MAX_NAME - hash.length - 1), '.-');
   return `${prefix}.${hash}`;
-}
-
-/** Kubernetes' Time has whole seconds. */
-function timestamp(ms: number): string {
-  return new Date(ms).toISOString().replace(/\.\d+Z$/, 'Z');
 }
 
 /** A lost Event does not matter in a namespace that is being deleted. */

@@ -5,8 +5,9 @@ import { Observable } from 'rxjs';
 import type { Logger } from '../../../shared/telemetry/logger.js';
 import type { Clock } from '../../../shared/util/async/clock.js';
 import { messageOf } from '../../../shared/util/errors.js';
-import { isJsonObject, type JsonObject, valueAt } from '../client/json.js';
-import { isStatus } from '../client/kube-api-error.js';
+import { isRecord } from '../../../shared/util/is-record.js';
+import { type JsonObject, valueAt } from '../client/json.js';
+import { isStatus, unlessNotFound } from '../client/kube-api-error.js';
 import type { KubeClient } from '../client/kube-client.js';
 import { collectionPath, objectPath } from '../client/resource-path.js';
 
@@ -109,12 +110,7 @@ class KeySecret {
   }
 
   async #read(path: string): Promise<unknown> {
-    try {
-      return await this.#options.client.get(path, this.#stop);
-    } catch (error) {
-      if (isStatus(error, 404)) return undefined;
-      throw error;
-    }
+    return await unlessNotFound(this.#options.client.get(path, this.#stop));
   }
 }
 
@@ -126,7 +122,7 @@ function inOrderOfUse(keys: readonly DatedKey[], now: number): SharedKeys | unde
 /** Newest first. Entries that are not valid keys are skipped. */
 function keysOf(secret: unknown): readonly DatedKey[] {
   const data = valueAt(secret, 'data');
-  if (!isJsonObject(data)) return [];
+  if (!isRecord(data)) return [];
   return Object.entries(data)
     .map(([name, value]): DatedKey => [Number(name) * 1000, Buffer.from(String(value), 'base64')])
     .filter(([sinceMs, key]) => Number.isFinite(sinceMs) && key.length >= KEY_BYTES)

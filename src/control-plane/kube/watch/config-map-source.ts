@@ -17,11 +17,12 @@ import { parseNamespacedName } from '../../../shared/formats/object-keys.js';
 import { backoffMs, DEFAULT_BACKOFF } from '../../../shared/util/async/backoff.js';
 import { JoinedMaps } from '../../../shared/util/collections/joined-maps.js';
 import { messageOf } from '../../../shared/util/errors.js';
+import { isRecord } from '../../../shared/util/is-record.js';
 import type { ConfigMap } from '../../apis/core/config-map.js';
 import { keyOf } from '../../apis/meta.js';
-import { isJsonObject, valueAt } from '../client/json.js';
+import { valueAt } from '../client/json.js';
 import type { KubeClient } from '../client/kube-client.js';
-import { collectionPath } from '../client/resource-path.js';
+import { collectionPath, CONFIG_MAPS } from '../client/resource-path.js';
 import { watchKeys } from '../keys/watch-keys.js';
 import { decodeObject } from './decode-object.js';
 import type { GapTracker } from './gap-tracker.js';
@@ -45,7 +46,6 @@ const PAGE_BYTES = 8 * 2 ** 20;
 /** Dropping less data than this is not worth another request later. */
 const SMALL_BYTES = 2048;
 const MAX_CONCURRENT_READS = 8;
-const CONFIG_MAPS = { group: '', version: 'v1', plural: 'configmaps', namespaced: true };
 
 /** Stands for one version of a ConfigMap whose data was dropped. It must never be translated. */
 export class ConfigMapStub implements ConfigMap {
@@ -157,7 +157,7 @@ function stubIdOf(configMap: ConfigMap | undefined): string | undefined {
 
 function dataBytesOf(raw: unknown): number {
   return [valueAt(raw, 'data'), valueAt(raw, 'binaryData')]
-    .filter(isJsonObject)
+    .filter(isRecord)
     .flatMap((data) => Object.entries(data))
     .reduce((sum, [key, value]) => sum + key.length + (typeof value === 'string' ? value.length : 0), 0);
 }

@@ -13,7 +13,7 @@ import { withMissingFields } from './pruned-fields.js';
  * value that this version rejects is read in part, because dropping it would leave its targets unprotected.
  */
 export function decodeObject<K extends Kind>(kind: K, raw: unknown): Decoded<ObjectsByKind[K]> {
-  const found = kind.startsWith('Trickster') ? DEFINITIONS[kind].parser.findRefused(raw) : [];
+  const found = kind.startsWith('Trickster') ? DEFINITIONS[kind].parser.findViolations(raw) : [];
   const refused = found.filter(({ path }) => path.startsWith('spec.'));
   const [first] = refused;
   const parsed = parseObject(kind, first ? readablePart(raw, refused) : raw);

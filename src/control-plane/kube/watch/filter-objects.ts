@@ -10,8 +10,7 @@ import {
 import type { KubernetesObject } from '../../apis/meta.js';
 import { changedKeys } from '../../../shared/util/collections/differences.js';
 import { updateMap } from '../../../shared/util/collections/versioned-map.js';
-import { sameSnapshot } from './merge-snapshots.js';
-import type { ResourceSnapshot } from './resource-source.js';
+import { type ResourceSnapshot, sameSnapshot } from './resource-source.js';
 
 /**
  * Keeps the objects that a predicate accepts. The predicate may read only the object, so it runs once per

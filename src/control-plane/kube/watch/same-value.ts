@@ -1,4 +1,4 @@
-import { isJsonObject } from '../client/json.js';
+import { isRecord } from '../../../shared/util/is-record.js';
 
 /**
  * Whether two parsed JSON values are equal. The order of keys is ignored, but not the order of list elements.
@@ -8,7 +8,7 @@ export function sameValue(a: unknown, b: unknown): boolean {
   if (Array.isArray(a)) {
     return Array.isArray(b) && a.length === b.length && a.every((item, index) => sameValue(item, b[index]));
   }
-  if (!isJsonObject(a) || !isJsonObject(b)) return false;
+  if (!isRecord(a) || !isRecord(b)) return false;
 
   const keys = definedKeys(a);
   return (

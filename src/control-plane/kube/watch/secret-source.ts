@@ -20,8 +20,7 @@ import type { Secret } from '../../apis/core/secret.js';
 import { JoinedMaps } from '../../../shared/util/collections/joined-maps.js';
 import type { Selection } from '../client/kube-client.js';
 import { watchKeys } from '../keys/watch-keys.js';
-import { sameSnapshot } from './merge-snapshots.js';
-import type { ResourceSnapshot } from './resource-source.js';
+import { type ResourceSnapshot, sameSnapshot } from './resource-source.js';
 
 type Secrets = ResourceSnapshot<Secret>;
 

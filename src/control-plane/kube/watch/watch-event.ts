@@ -1,4 +1,5 @@
-import { isJsonObject, numberAt, textAt, type JsonObject } from '../client/json.js';
+import { isRecord } from '../../../shared/util/is-record.js';
+import { numberAt, textAt, type JsonObject } from '../client/json.js';
 import { refusal, WatchBrokenError } from '../client/kube-api-error.js';
 
 export type WatchEvent =
@@ -30,7 +31,7 @@ export function parseWatchEvent(line: string): WatchEvent {
 
   const type = TYPES[String(event['type'])];
   const version = textAt(object, 'metadata', 'resourceVersion');
-  if (type === undefined || version === undefined || !isJsonObject(object)) {
+  if (type === undefined || version === undefined || !isRecord(object)) {
     throw new WatchBrokenError('malformed', 'the watch sent a line that is not an event');
   }
   return type === 'bookmark' ? { type, version } : { type, object, version };
@@ -39,7 +40,7 @@ export function parseWatchEvent(line: string): WatchEvent {
 function parse(line: string): JsonObject {
   try {
     const value: unknown = JSON.parse(line);
-    if (isJsonObject(value)) return value;
+    if (isRecord(value)) return value;
   } catch {
     // Reported below. The line may contain a secret, so it is not quoted.
   }

@@ -46,3 +46,10 @@ export function collect<V, R>(values: Iterable<V>, partsOf: (value: V) => readon
   for (const value of values) for (const part of partsOf(value)) all.push(part);
   return all;
 }
+
+/** Appends a value to the list of its key, and creates that list if needed. */
+export function appendTo<K, V>(lists: Map<K, V[]>, key: K, value: V): void {
+  const list = lists.get(key);
+  if (list) list.push(value);
+  else lists.set(key, [value]);
+}

@@ -12,8 +12,9 @@ import { omittedObjects } from '../../../control-plane/files/omitted-objects.js'
 import { readFiles, STANDARD_INPUT } from '../../../control-plane/files/read-files.js';
 import { withMissingClasses } from '../../../control-plane/ingress/migrate/classes-in-files.js';
 import { NGINX_CONTROLLER } from '../../../control-plane/ingress/settings.js';
-import { loadOptions } from '../../../options/load-options.js';
+import { loadOptions } from '../../../options/parse-options.js';
 import { messageOf, OperatorError } from '../../../shared/util/errors.js';
+import { count } from '../../../shared/util/text/format-text.js';
 import { Address } from '../../compare/address.js';
 import { compareRequest, type Comparison } from '../../compare/compare-request.js';
 import { deriveRequests } from '../../compare/derive-requests.js';
@@ -21,7 +22,6 @@ import { type ForeignObject, namedSites } from '../../compare/named-sites.js';
 import { observe } from '../../compare/observation.js';
 import { formatList, parseList, type RequestList } from '../../compare/requests.js';
 import { EXIT } from '../exit-codes.js';
-import { count } from '../left-alone.js';
 import { sourcesOf } from '../migrate-gateways-command.js';
 import { printable } from '../terminal-text.js';
 import { formatReport, reportOf } from './report.js';

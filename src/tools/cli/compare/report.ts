@@ -1,10 +1,10 @@
 /** The result of `compare`. It has no bodies, queries, cookie values or redirect paths, because those may be secret. */
+import { count } from '../../../shared/util/text/format-text.js';
 import { type Comparison, type Difference, LEVELS } from '../../compare/compare-request.js';
 import { withoutHarmlessDifferences } from '../../compare/harmless-differences.js';
 import type { Observation } from '../../compare/observation.js';
 import { type ProbeRequest, withShownScheme } from '../../compare/requests.js';
 import { unseenPaths } from '../../compare/unseen-paths.js';
-import { count } from '../left-alone.js';
 import { printable } from '../terminal-text.js';
 
 /** The JSON output. */

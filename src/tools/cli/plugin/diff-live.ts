@@ -1,5 +1,6 @@
 import { overlay } from '../../diff/apply-objects.js';
-import { diffClusters, type DiffOptions, type DiffReport, readObjects } from '../diff-command.js';
+import { diffClusters, type DiffOptions, readObjects } from '../diff-command.js';
+import type { Report } from '../validate-command.js';
 import type { Kubectl } from './kubectl.js';
 import { readInstallation, readLiveCluster } from './live-cluster.js';
 import type { PodFlags } from './pod-forwards.js';
@@ -9,7 +10,7 @@ export async function diffLive(
   kubectl: Pick<Kubectl, 'json'>,
   paths: readonly string[],
   flags: DiffOptions & PodFlags,
-): Promise<DiffReport> {
+): Promise<Report> {
   const applied = readObjects(paths, flags.standardInput);
   const { cluster, forbidden } = await readLiveCluster(kubectl);
   const { options: settings } = await readInstallation(kubectl, cluster, flags);

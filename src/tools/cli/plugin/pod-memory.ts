@@ -9,7 +9,7 @@ import {
   withoutFirewall,
   workersToStart,
 } from '../../../options/memory-estimate.js';
-import type { Options } from '../../../options/options.js';
+import type { Options } from '../../../options/schema.js';
 import type { ProxyConfiguration } from '../../../shared/ir/proxy-configuration.js';
 import type { ProcessLimits } from '../../../shared/util/process/process-limits.js';
 import { parseSize } from '../../../shared/util/text/size.js';

@@ -9,6 +9,7 @@ import type { Listener, Server } from '../../../shared/ir/listener.js';
 import type { ProxyConfiguration } from '../../../shared/ir/proxy-configuration.js';
 import { routeId } from '../../../operations/diagnostics/object-ids.js';
 import { locationOf } from '../../../shared/formats/http/location-pattern.js';
+import { byKey } from '../../diff/behavior.js';
 
 export interface ServedPart {
   /** `HTTPRoute shop/cart`. */
@@ -130,8 +131,4 @@ function pathOf({ matches: [match] }: HttpRule): string {
 
 function subjectOf(route: string): string {
   return describeObjectKey(routeId(route));
-}
-
-function byKey<T extends { readonly key: string }>(all: Iterable<T>): ReadonlyMap<string, T> {
-  return new Map(Array.from(all, (one) => [one.key, one]));
 }

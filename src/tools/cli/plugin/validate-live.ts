@@ -2,6 +2,7 @@
  * `trickster-gateway validate --cluster`: translates the live objects with this version, and compares the result with the
  * configuration of a running pod and with the statuses that the installed version wrote. It changes nothing.
  */
+import type { Options } from '../../../options/schema.js';
 import { describeObjectKey } from '../../../shared/formats/object-keys.js';
 import { firewallProblems } from '../../../app/translation/firewall-rules.js';
 import { createLibraries } from '../../../app/translation/libraries.js';
@@ -30,14 +31,13 @@ import { objectKey } from '../../../control-plane/status/status-key.js';
 import { translate } from '../../../control-plane/translation/translate.js';
 import type { Translation } from '../../../control-plane/translation/translation.js';
 import { readControls } from '../../../options/access-controls/configured-controls.js';
-import type { Options } from '../../../options/options.js';
 import { messageText } from '../../../shared/causes/problem-message.js';
 import type { ProxyConfiguration } from '../../../shared/ir/proxy-configuration.js';
 import { messageOf, OperatorError } from '../../../shared/util/errors.js';
+import { count } from '../../../shared/util/text/format-text.js';
 import { productVersion } from '../../../shared/util/version.js';
 import { badConditions } from '../../diff/compare-conditions.js';
 import { EXIT } from '../exit-codes.js';
-import { count } from '../left-alone.js';
 import { queryManagement } from '../query-management.js';
 import { orderWarningsOf } from '../step-order-warnings.js';
 import type { Report, ValidateOptions } from '../validate-command.js';

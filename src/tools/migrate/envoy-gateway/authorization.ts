@@ -3,8 +3,9 @@
 import { BlockList, isIPv6 } from 'node:net';
 
 import { isNetwork } from '../../../shared/formats/network/network-list.js';
+import type { AddressRule } from '../../../shared/ir/snippet.js';
+import { escapeRegex } from '../../../shared/util/text/format-text.js';
 import { type Fields, nonEmpty } from '../conversion.js';
-import { escapeRegex } from '../regex-snippets.js';
 import type { SpecReader } from '../spec-reader.js';
 
 /** What the token of one provider must contain. */
@@ -12,11 +13,6 @@ export interface TokenRequirement {
   readonly provider: string | undefined;
   readonly requiredClaims: readonly Fields[] | undefined;
   readonly requiredScopes: readonly string[] | undefined;
-}
-
-interface AddressRule {
-  readonly network: string;
-  readonly allows: boolean;
 }
 
 const EVERYONE = ['0.0.0.0/0', '::/0'];

@@ -2,8 +2,9 @@
 
 import { printDuration } from '../../../control-plane/ingress/annotations/nginx/print-duration.js';
 import { parseDuration } from '../../../shared/util/text/duration.js';
+import { escapeRegex } from '../../../shared/util/text/format-text.js';
 import { type Fields, nonEmpty, POLICY_GROUP } from '../conversion.js';
-import { escapeRegex, redirectUrl, rewritePath } from '../regex-snippets.js';
+import { redirectUrl, rewritePath } from '../regex-snippets.js';
 import { FORWARDED_HEADERS, headerFilter, onlyPrefix, type RuleContext } from '../rule-filters.js';
 import { SpecReader } from '../spec-reader.js';
 import { convertHeaders } from './headers.js';

@@ -20,9 +20,9 @@ import {
   parseTraefikMatch,
 } from '../../../shared/formats/http/traefik-match.js';
 import { isRecord, recordsOf } from '../../../shared/util/is-record.js';
+import { escapeRegex } from '../../../shared/util/text/format-text.js';
 import type { NamespacedObject, SourceObject, Workspace } from '../conversion.js';
 import { closing } from '../ingress-annotations.js';
-import { escapeRegex } from '../regex-snippets.js';
 import { implementationOf } from '../source-gateway.js';
 import { hostsOn, type Match } from './precedence.js';
 import { qualifiedName } from './references.js';

@@ -10,8 +10,9 @@ import type { HttpRouteRule } from '../../../control-plane/apis/gateway/http-rou
 import { hostnameChain, intersectHostnames } from '../../../control-plane/graph/references/hostname.js';
 import { textPrefixOf } from '../../../shared/formats/http/text-prefix.js';
 import { compileWholeText, type WholeTextRegex } from '../../../shared/formats/regex/metered-regex.js';
+import { escapeRegex } from '../../../shared/util/text/format-text.js';
 import { describe, type NamespacedObject } from '../conversion.js';
-import { escapeRegex, literalStartOf } from '../regex-snippets.js';
+import { literalStartOf } from '../regex-snippets.js';
 
 export type Match = HttpRouteRule['matches'][number];
 

@@ -7,9 +7,11 @@ import {
 } from '../../../../src/control-plane/kube/watch/filter-objects.js';
 import { watchDiscovery } from '../../../../src/control-plane/kube/discovery/watch-discovery.js';
 import { watchKeys } from '../../../../src/control-plane/kube/keys/watch-keys.js';
-import { mergeSnapshots } from '../../../../src/control-plane/kube/watch/merge-snapshots.js';
 import type { ServedKinds } from '../../../../src/control-plane/kube/discovery/discovery.js';
-import type { ResourceSnapshot } from '../../../../src/control-plane/kube/watch/resource-source.js';
+import {
+  mergeSnapshots,
+  type ResourceSnapshot,
+} from '../../../../src/control-plane/kube/watch/resource-source.js';
 import { printThings, type Thing } from '../../../support/kube/objects.js';
 import { marbles } from '../../../support/marbles.js';
 

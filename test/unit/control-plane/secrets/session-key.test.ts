@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
+import { sessionKeyOf } from '../../../../src/control-plane/secrets/class-session-keys.js';
 import { parseOptions } from '../../../../src/options/parse-options.js';
-import { sessionKeyOf } from '../../../../src/control-plane/secrets/session-key.js';
 import { translationSettings } from '../../../../src/app/translation/translation-settings.js';
 import { TemporaryDirectory } from '../../../support/temporary-directory.js';
 

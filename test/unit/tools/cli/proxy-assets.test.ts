@@ -1,8 +1,7 @@
 import { expect } from 'chai';
 import { parseAllDocuments } from 'yaml';
 
-import { parseAssetPrefixes } from '../../../../src/tools/cli/proxy-assets.js';
-import { standaloneObjects } from '../../../../src/tools/cli/proxy-objects.js';
+import { parseAssetPrefixes, standaloneObjects } from '../../../../src/tools/cli/proxy-objects.js';
 import { validateCommand } from '../../../../src/tools/cli/validate-command.js';
 import { codeBlocks } from '../../../support/docs/pages.js';
 import * as k8s from '../../../support/manifests.js';

@@ -3,6 +3,7 @@ import type { BalancingMethod } from '../../../apis/policy/balancing.js';
 import type { BackendsSpec } from '../../../apis/policy/traffic/backends.js';
 import type { TricksterCachePolicy } from '../../../apis/policy/trickster-cache-policy.js';
 import { parseDuration } from '../../../../shared/util/text/duration.js';
+import { isFieldName } from '../header-edits.js';
 
 /** The endpoint settings of one policy or class, or of several merged. An absent field sets nothing. */
 export interface BackendSettings {
@@ -73,19 +74,14 @@ export function stickyKeyProblem(sticky: string | undefined, key: string | undef
     return isRequestKey(key)
       ? undefined
       : `"${key}" is not client_ip, host, uri, header:NAME, cookie:NAME or query:NAME`;
-  return isToken(key) ? undefined : `"${key}" is not a valid cookie or header name`;
+  return isFieldName(key) ? undefined : `"${key}" is not a valid cookie or header name`;
 }
 
 export function isRequestKey(text: string): boolean {
   const [source = '', ...name] = text.split(':');
   return name.length === 0
     ? ['client_ip', 'host', 'uri'].includes(source)
-    : ['header', 'cookie', 'query'].includes(source) && isToken(name.join(':'));
-}
-
-/** RFC 9110 section 5.6.2. */
-function isToken(text: string): boolean {
-  return /^[A-Za-z0-9!#$%&'*+\-.^_`|~]+$/.test(text);
+    : ['header', 'cookie', 'query'].includes(source) && isFieldName(name.join(':'));
 }
 
 /** Reads the `backends` group of a TricksterTrafficPolicy. Specifying a health check enables it. */

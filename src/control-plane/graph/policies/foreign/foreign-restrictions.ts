@@ -14,9 +14,9 @@ import type { ParentRef } from '../../../apis/gateway/references.js';
 import type { ObjectsByKind } from '../../../apis/objects.js';
 import type { ObjectRef } from '../../../apis/object-ref.js';
 import { routeConditions } from '../../conditions/route.js';
+import type { Rows } from '../../context.js';
 import type { Tables } from '../../memory/lookup.js';
 import { StableValues } from '../../memory/memo.js';
-import type { Rows } from '../../memory/rows.js';
 import type { FilterNode } from '../../nodes/http-rule.js';
 import type { ListenerNode } from '../../nodes/listener-node.js';
 import { parentOf } from '../../nodes/listener-set.js';
@@ -25,6 +25,7 @@ import { intersectHostnames } from '../../references/hostname.js';
 import { selects } from '../../references/label-selector.js';
 import type { Policies } from '../policies.js';
 import { type ClosedRoute, type Closure, policiesAt, RuleClosures } from '../rule-closures.js';
+import { isExternalAuth } from '../trickster-traffic/late-identities.js';
 import type { TricksterTrafficNode } from '../trickster-traffic/trickster-traffic-node.js';
 import {
   type ForeignAttachment,
@@ -233,10 +234,6 @@ function closeOnListener(
       ? [{ listener, index, reason: describe(uncovered, route) }]
       : [];
   });
-}
-
-function isExternalAuth({ filter }: FilterNode): boolean {
-  return filter.type === 'ExternalAuth';
 }
 
 /** A ClientTrafficPolicy restricts by client certificates, which only TLS listeners can request. */

@@ -16,13 +16,12 @@ import {
   isOfKong,
   WITHOUT_KONG,
 } from '../../../apis/foreign-policy.js';
+import { ROUTE_KINDS } from '../../../apis/gap-scope.js';
 import { isImplied } from '../../../apis/ingress/implied-names.js';
 import { KONG_ROUTE_ANNOTATIONS, PLUGIN_ANNOTATIONS } from '../../../apis/kong.js';
 import type { KubernetesObject } from '../../../apis/meta.js';
 import type { ObjectsByKind } from '../../../apis/objects.js';
 import { ignoresPolicy } from './foreign-targets.js';
-
-const ROUTE_KINDS = ['HTTPRoute', 'GRPCRoute', 'TLSRoute', 'TCPRoute', 'UDPRoute'] as const;
 
 type Route = ObjectsByKind[(typeof ROUTE_KINDS)[number]];
 

@@ -2,8 +2,8 @@ import { atField } from '../../../../shared/causes/problem-message.js';
 import { listDifference } from '../../../../shared/util/collections/differences.js';
 import type { List } from '../../../../shared/util/collections/list.js';
 import { routeConditions } from '../../conditions/route.js';
+import type { Rows } from '../../context.js';
 import type { Tables } from '../../memory/lookup.js';
-import type { Rows } from '../../memory/rows.js';
 import type { FilterNode, RuleNode } from '../../nodes/http-rule.js';
 import type { ResolvedRoute } from '../../nodes/route.js';
 import type { Policies } from '../policies.js';
@@ -97,6 +97,6 @@ function faultsOf(
     });
 }
 
-function isExternalAuth({ filter }: FilterNode): boolean {
+export function isExternalAuth({ filter }: FilterNode): boolean {
   return filter.type === 'ExternalAuth';
 }

@@ -13,6 +13,7 @@ import {
   Unresolved,
 } from '../../../../controls/control-definition.js';
 import type { FilterControl } from '../../../../controls/filter/config.js';
+import type { NamespacedName } from '../../../../shared/formats/object-keys.js';
 import type { BackendObjectReference } from '../../../apis/gateway/references.js';
 import { TRICKSTER_GROUP } from '../../../apis/groups.js';
 import type { Scope } from '../../context.js';
@@ -23,7 +24,6 @@ import {
   findDestinationFault,
   isClusterDomain,
   namedEndpoint,
-  type ServiceName,
   serviceNamedBy,
 } from '../../references/destination.js';
 import { findFilter } from '../../references/filter-ref.js';
@@ -220,7 +220,7 @@ function findBareName(host: string, { settings }: Scope): string | undefined {
 }
 
 function findServiceFault(
-  service: ServiceName | undefined,
+  service: NamespacedName | undefined,
   namespace: string,
   scope: Scope,
 ): Message | undefined {

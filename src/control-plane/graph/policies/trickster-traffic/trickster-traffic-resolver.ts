@@ -6,14 +6,13 @@ import { perObject } from '../../../../shared/util/lazy.js';
 import type { ClusterSnapshot } from '../../../apis/cluster-snapshot.js';
 import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
 import { tricksterTrafficConditions } from '../../conditions/trickster-traffic-policy.js';
-import type { GraphContext } from '../../context.js';
+import type { GraphContext, Rows } from '../../context.js';
 import { DerivedMap } from '../../memory/derived-map.js';
 import type { Tables } from '../../memory/lookup.js';
-import type { Rows } from '../../memory/rows.js';
 import type { BackendNode } from '../../nodes/http-rule.js';
 import type { ListenerNode } from '../../nodes/listener-node.js';
 import type { ResolvedRoute, RouteNode } from '../../nodes/route.js';
-import { type Affected, AffectedRoutes, type RulesByGateway } from '../affected-routes.js';
+import { type Affected, AffectedRoutes, type KeySet, type RulesByGateway } from '../affected-routes.js';
 import {
   AttachedPolicies,
   type Missing,
@@ -21,7 +20,6 @@ import {
   type PolicyAttachments,
 } from '../attached-policies.js';
 import type { FindingsByPolicy, PolicyFinding } from '../counted-findings.js';
-import type { KeySet } from '../counted-keys.js';
 import { listenerKeysOf, sectionOf, targetKeysOf, wholeKeyOf } from '../policy-target.js';
 import { resolveTricksterTraffic, type TricksterTrafficNode } from './trickster-traffic-node.js';
 

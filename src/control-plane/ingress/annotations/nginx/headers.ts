@@ -1,3 +1,4 @@
+import { escapeRegex } from '../../../../shared/util/text/format-text.js';
 import type { Cors, HttpMethod } from '../../../apis/gateway/http-filter.js';
 import type { Ingress } from '../../../apis/ingress/index.js';
 import { toDirective } from '../../../snippets/parse-directives.js';
@@ -28,9 +29,7 @@ export function readBlockedHeaders(annotations: AnnotationReader): IngressFeatur
 function toPattern(key: string): string {
   const text = key.trim().replace(/^(["'])(.*)\1$/, '$2');
   if (text.startsWith('~*')) return `.*(?i:${text.slice(2)}).*`;
-  return text.startsWith('~')
-    ? `.*(?:${text.slice(1)}).*`
-    : `(?i:${text.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&')})`;
+  return text.startsWith('~') ? `.*(?:${text.slice(1)}).*` : `(?i:${escapeRegex(text)})`;
 }
 
 const METHODS = 'GET, PUT, POST, DELETE, PATCH, OPTIONS';

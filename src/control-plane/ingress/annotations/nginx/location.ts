@@ -21,13 +21,9 @@ export function readLocation(text: string): Location | undefined {
   if (!parts || text === '') return undefined;
   const { scheme, host = '$host', port, path = '/' } = parts;
   return {
-    ...(isScheme(scheme) && { scheme }),
+    ...((scheme === 'http' || scheme === 'https') && { scheme }),
     ...(!host.startsWith('$') && { hostname: host }),
     ...(port !== undefined && { port: Number(port) }),
     ...(path !== '$request_uri' && { path: path.startsWith('/') ? path : `/${path}` }),
   };
-}
-
-function isScheme(text: string | undefined): text is 'http' | 'https' {
-  return text === 'http' || text === 'https';
 }

@@ -38,7 +38,7 @@ export function findDifferences(
     ];
   });
   const activated = settings.nginxStrict === true ? [] : classifySettings(settings, cluster.ConfigMap).inert;
-  const own = members.flatMap((member) => [
+  const ofMembers = members.flatMap((member) => [
     ...annotationDifferences(member, cluster.Service),
     ...ofPassthrough(member, settings),
     ...activated
@@ -51,7 +51,7 @@ export function findDifferences(
         ),
       ),
   ]);
-  return Map.groupBy([...shared, ...ofCanaries, ...own], ({ member }) => member);
+  return Map.groupBy([...shared, ...ofCanaries, ...ofMembers], ({ member }) => member);
 }
 
 function byHost(members: readonly ClaimedIngress[]): IngressesByHost {

@@ -51,8 +51,11 @@ export function convertTermination(
   );
   const exact = ofIngresses.filter(({ hosts }) => hosts.length > 0 && hosts.every(isHostname));
   for (const one of ofIngresses) if (!exact.includes(one)) secrets.add(one.key);
-  const borrows = routers.some(({ tls }) => tls?.isPassthrough === false && !tls.secretName);
-  for (const key of [...(borrows ? secretsOfGateways(workspace) : []), ...exact.map((one) => one.key)])
+  const needsGatewaySecrets = routers.some(({ tls }) => tls?.isPassthrough === false && !tls.secretName);
+  for (const key of [
+    ...(needsGatewaySecrets ? secretsOfGateways(workspace) : []),
+    ...exact.map((one) => one.key),
+  ])
     if (secrets.size < MAX_CERTIFICATES) secrets.add(key);
   if (secrets.size === 0) {
     secrets.add(keyOf(gateway));

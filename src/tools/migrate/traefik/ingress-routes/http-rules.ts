@@ -13,9 +13,8 @@ import {
 } from '../../convert-rule.js';
 import type { Match } from '../precedence.js';
 import { isIngress } from '../references.js';
-import { covers, inOrder, mayOverlap } from './order.js';
 import type { Router } from './routers.js';
-import { type Selector, toSelector, withListMembers } from './selector.js';
+import { covers, inOrder, mayOverlap, type Selector, toSelector, withListMembers } from './selector.js';
 
 export interface HostRule {
   readonly source: NamespacedObject;

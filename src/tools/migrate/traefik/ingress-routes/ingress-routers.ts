@@ -3,9 +3,9 @@
 import { TRAEFIK_PREFIX } from '../../../../control-plane/apis/ingress/foreign-annotations.js';
 import type { IngressBackend, IngressPath } from '../../../../control-plane/apis/ingress/ingress.js';
 import { keyOf } from '../../../../control-plane/apis/meta.js';
+import { escapeRegex } from '../../../../shared/util/text/format-text.js';
 import { Conversion, type Fields, type SourceObject, valueAt, type Workspace } from '../../conversion.js';
 import { takeAnnotations } from '../../ingress-annotations.js';
-import { escapeRegex } from '../../regex-snippets.js';
 import { SpecReader } from '../../spec-reader.js';
 import type { Installation } from '../installation/installations.js';
 import { isClassless } from '../installation/selection.js';

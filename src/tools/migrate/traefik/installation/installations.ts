@@ -2,8 +2,8 @@
 
 import { isDeepStrictEqual } from 'node:util';
 
-import { isRecord, recordsOf } from '../../../../shared/util/is-record.js';
-import { describe, type Fields, type SourceObject, valueAt, type Workspace } from '../../conversion.js';
+import { recordOf, recordsOf } from '../../../../shared/util/is-record.js';
+import { describe, type SourceObject, valueAt, type Workspace } from '../../conversion.js';
 import { findGaps } from './completeness.js';
 import { resolveExposure, type Exposure, type Listening, type TraefikPod } from './exposure.js';
 import { readStaticConfiguration, type StaticConfiguration } from './static-configuration.js';
@@ -86,19 +86,15 @@ export function reportMissingInstallation(what: string, workspace: Workspace): v
 }
 
 function podOf({ kind, metadata, spec }: SourceObject): TraefikPod | undefined {
-  const pod = fieldsOf(valueAt(spec, ['template', 'spec']));
+  const pod = recordOf(valueAt(spec, ['template', 'spec']));
   const container = recordsOf(pod['containers']).find(
     ({ image, args }) =>
       IMAGE.test(String(image)) || /"--providers\.kubernetes(?:crd|gateway)\b/i.test(JSON.stringify([args])),
   );
   if (!container || (kind !== 'Deployment' && kind !== 'DaemonSet')) return undefined;
-  const entries = Object.entries(fieldsOf(valueAt(spec, ['template', 'metadata', 'labels'])));
+  const entries = Object.entries(recordOf(valueAt(spec, ['template', 'metadata', 'labels'])));
   const labels = Object.fromEntries(entries.map(([key, value]) => [key, String(value)]));
   return { namespace: metadata.namespace, labels, pod, container };
-}
-
-function fieldsOf(value: unknown): Fields {
-  return isRecord(value) ? value : {};
 }
 
 function entryPointsOf(settings: StaticConfiguration): readonly ConfiguredEntryPoint[] {

@@ -6,9 +6,9 @@ import {
   mergeCacheSettings,
   type CacheSettings,
 } from '../../../../../src/control-plane/graph/policies/cache-settings.js';
-import type { HeaderEdit } from '../../../../../src/control-plane/graph/policies/header-edits.js';
 import { parseCacheSettings } from '../../../../../src/control-plane/graph/policies/parse-cache-settings.js';
 import { toCachePolicy } from '../../../../../src/control-plane/translation/routes.js';
+import type { HeaderOperation } from '../../../../../src/shared/ir/cache-policy.js';
 import { objectOf } from '../../../../support/apis.js';
 
 const parse = (yaml: string): CacheSettings => {
@@ -73,9 +73,9 @@ describe('parseCacheSettings', () => {
 });
 
 describe('mergeCacheSettings', () => {
-  const set = (name: string, value: string): HeaderEdit => ({ operation: 'set', name, value });
-  const append = (name: string, value: string): HeaderEdit => ({ operation: 'append', name, value });
-  const remove = (name: string): HeaderEdit => ({ operation: 'remove', name });
+  const set = (name: string, value: string): HeaderOperation => ({ operation: 'set', name, value });
+  const append = (name: string, value: string): HeaderOperation => ({ operation: 'append', name, value });
+  const remove = (name: string): HeaderOperation => ({ operation: 'remove', name });
 
   it('lets the more specific value win, and a list replace the whole list', () => {
     expect(
@@ -88,9 +88,9 @@ describe('mergeCacheSettings', () => {
 
   const cases: readonly {
     name: string;
-    base: HeaderEdit;
-    specific: HeaderEdit;
-    want: readonly HeaderEdit[];
+    base: HeaderOperation;
+    specific: HeaderOperation;
+    want: readonly HeaderOperation[];
   }[] = [
     { name: 'set over set', base: set('X', '1'), specific: set('x', '2'), want: [set('x', '2')] },
     { name: 'append over set', base: set('X', '1'), specific: append('x', '2'), want: [set('X', '1, 2')] },
@@ -125,10 +125,12 @@ describe('mergeCacheSettings', () => {
     });
     const changes = fc
       .uniqueArray(change, { selector: ({ name }) => name.toLowerCase() })
-      .map((list) => list.map((one): HeaderEdit => (one.operation === 'remove' ? remove(one.name) : one)));
+      .map((list) =>
+        list.map((one): HeaderOperation => (one.operation === 'remove' ? remove(one.name) : one)),
+      );
     const apply = (
       headers: ReadonlyMap<string, string>,
-      list: readonly HeaderEdit[],
+      list: readonly HeaderOperation[],
     ): Map<string, string> => {
       const result = new Map(headers);
       for (const { operation, name, value = '' } of list) {

@@ -1,9 +1,10 @@
 import { expect } from 'chai';
 import type { Subscription } from 'rxjs';
 
-import { isJsonObject, valueAt } from '../../../../../src/control-plane/kube/client/json.js';
+import { valueAt } from '../../../../../src/control-plane/kube/client/json.js';
 import { type SharedKeys, sharedKeys } from '../../../../../src/control-plane/kube/keys/key-secret.js';
 import { refusal } from '../../../../../src/control-plane/kube/client/kube-api-error.js';
+import { isRecord } from '../../../../../src/shared/util/is-record.js';
 import { MemoryApi } from '../../../../support/kube/memory-api.js';
 import { type LogLine, recordingLogger } from '../../../../support/kube/objects.js';
 import { ManualClock, settled } from '../../../../support/manual-clock.js';
@@ -46,7 +47,7 @@ describe('kube/key-secret', () => {
 
   const stored = (): string[] => {
     const data = valueAt(api.objects.get(PATH), 'data');
-    return isJsonObject(data) ? Object.values(data).map(String) : [];
+    return isRecord(data) ? Object.values(data).map(String) : [];
   };
 
   it('makes a key when there is none, and every replica has the same', async () => {

@@ -16,7 +16,7 @@ export function keyOfRef({ kind, namespace = '', name }: ObjectRef | ParentRefer
  * Returns the policies, targets and filters that this installation does not use. Another one may use them with other
  * Secrets and class parameters, so this one reports no status for them. Every installation reports a missing target.
  */
-export function objectsOfOthers(graph: Graph, calledTargets: readonly string[]): ReadonlyMap<string, true> {
+export function unusedObjects(graph: Graph, calledTargets: readonly string[]): ReadonlyMap<string, true> {
   const used = new Set([
     ...[...graph.gateways, ...graph.listenerSets].map(({ node }) => keyOfRef(node.ref)),
     ...[...graph.routes].flatMap(({ route }) => usedBy(route)),
