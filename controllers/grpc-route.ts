@@ -1,8 +1,7 @@
 import { inject, injectable } from 'inversify';
 
 import type { GrpcRoute } from '../src/control-plane/apis/gateway/index.js';
-import { checkGrpcRoute } from '../src/control-plane/graph/checks/grpc-route.js';
-import type { RuleFaults } from '../src/control-plane/graph/checks/rule-faults.js';
+import { checkGrpcRoute, type RuleFaults } from '../src/control-plane/graph/checks/route-rules.js';
 import type { Libraries } from '../src/control-plane/graph/libraries.js';
 import type { ResourceSource } from '../src/control-plane/kube/watch/resource-source.js';
 import { TOKENS } from '../src/control-plane/tokens.js';

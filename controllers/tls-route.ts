@@ -1,7 +1,7 @@
 import { inject, injectable } from 'inversify';
 
 import type { TlsRoute } from '../src/control-plane/apis/gateway/index.js';
-import { checkStreamRoute, type RuleFaults } from '../src/control-plane/graph/checks/rule-faults.js';
+import { checkStreamRoute, type RuleFaults } from '../src/control-plane/graph/checks/route-rules.js';
 import type { ResourceSource } from '../src/control-plane/kube/watch/resource-source.js';
 import { TOKENS } from '../src/control-plane/tokens.js';
 import { attachesToGateway } from './attaches-to-gateway.js';

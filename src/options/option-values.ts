@@ -31,14 +31,14 @@ export function readOptionValues(
 }
 
 /** Removes keys without a value, such as a section whose lines are all commented out. */
-function withoutAbsent(schema: TSchema | undefined, withDefaults: unknown): unknown {
+function withoutAbsent(schema: TSchema | undefined, node: unknown): unknown {
   // Turn a misplaced list into a string. Otherwise defaults would be added to it, and errors would name its elements as
   // keys.
-  if (Array.isArray(withDefaults) && !TypeGuard.IsArray(schema)) return String(withDefaults);
-  if (!schema || !isRecord(withDefaults)) return withDefaults;
+  if (Array.isArray(node) && !TypeGuard.IsArray(schema)) return String(node);
+  if (!schema || !isRecord(node)) return node;
   const isNamed = TypeGuard.IsRecord(schema);
   return Object.fromEntries(
-    Object.entries(withDefaults).flatMap(([key, value]) => {
+    Object.entries(node).flatMap(([key, value]) => {
       const member = memberOf(schema, key);
       // A named entry with a null value gets all defaults.
       const present = value === null && isNamed && TypeGuard.IsObject(member) ? {} : value;
@@ -87,7 +87,8 @@ function describeErrors(root: TSchema, values: unknown): readonly string[] {
     for (const path of pathsOf(error, values)) {
       // The first error at a path states the problem, and the others are its consequences.
       if (problems.has(path)) continue;
-      problems.set(path, `${locationOf(path)}: ${describe(root, { ...error, path })}`);
+      const location = path === '' ? 'the file' : segmentsOf(path).join('.');
+      problems.set(path, `${location}: ${describe(root, { ...error, path })}`);
     }
   }
   return [...problems.values()];
@@ -104,10 +105,6 @@ function pathsOf({ type, path, schema }: ValueError, values: unknown): readonly 
   return names
     .filter((name) => !patterns.some((pattern) => pattern.test(name)))
     .map((name) => `${section}/${name.replaceAll('~', '~0').replaceAll('/', '~1')}`);
-}
-
-function locationOf(path: string): string {
-  return path === '' ? 'the file' : segmentsOf(path).join('.');
 }
 
 /** Splits a JSON pointer into its segments. */
@@ -135,9 +132,11 @@ function unknownKey(root: TSchema, segments: readonly string[]): string {
   const parent = segments
     .slice(0, -1)
     .reduce<TSchema | undefined>((schema, segment) => schema && memberOf(schema, segment), root);
-  const { known, mustBe } = keysOf(parent);
+  // `named` adds these facts to the schema of a record.
+  const { likely = [], mustBe } = (parent ?? {}) as Partial<NameFacts>;
+  const keys = parent && TypeGuard.IsObject(parent) ? Object.keys(parent.properties) : likely;
   const key = segments.at(-1) ?? '';
-  const near = nearest(key, known) ?? keysBelow(root).find((each) => each.endsWith(`.${key}`));
+  const near = nearest(key, keys) ?? keysBelow(root).find((each) => each.endsWith(`.${key}`));
   return `unknown key${near === undefined ? '' : `, did you mean ${near}?`}${mustBe === undefined ? '' : ` (must be ${mustBe})`}`;
 }
 
@@ -148,14 +147,4 @@ function keysBelow(schema: TSchema, path = ''): readonly string[] {
     `${path}${key}`,
     ...keysBelow(member, `${path}${key}.`),
   ]);
-}
-
-function keysOf(schema: TSchema | undefined): {
-  readonly known: readonly string[];
-  readonly mustBe?: string;
-} {
-  if (schema && TypeGuard.IsObject(schema)) return { known: Object.keys(schema.properties) };
-  // The metadata that `named` adds to the schema.
-  const { likely = [], mustBe } = (schema ?? {}) as Partial<NameFacts>;
-  return { known: likely, ...(mustBe !== undefined && { mustBe }) };
 }

@@ -45,7 +45,7 @@ export function decodeOptions(
   const { classParameters } = sections.kubernetes;
   const names = configuredNames(sections);
   const defaults = parseClassParameters(classParameters, DEFAULT_CLASS_PARAMETERS, names);
-  const conflicts = optionConflicts(sections);
+  const conflicts = [...optionConflicts(sections)];
   if (defaults.ok && conflicts.length === 0) {
     return { options: { ...sections, classDefaults: defaults.parameters } };
   }
@@ -64,51 +64,20 @@ function invalid(origin: string, problems: readonly string[]): OperatorError {
 }
 
 /** Finds conflicts between keys that are valid individually. */
-function optionConflicts({ kubernetes }: DecodedSections): readonly ParameterProblem[] {
-  const { connection } = kubernetes;
-  const excluding: readonly (readonly [both: boolean, key: string, keys: string])[] = [
-    [
-      Boolean(kubernetes.watchNamespaces && kubernetes.namespaceSelector),
-      'kubernetes',
-      'watch_namespaces and namespace_selector',
-    ],
-    [
-      Boolean(connection.inCluster && connection.kubeconfig),
-      'kubernetes.connection',
-      'in_cluster and kubeconfig',
-    ],
-  ];
-  const stickySecret = {
-    key: 'kubernetes.defaults.sticky_secret',
-    problem: 'only a class can reference a Secret; use sticky_secret_file here',
-  };
-  return [
-    ...(Object.hasOwn(kubernetes.classParameters, 'sticky_secret') ? [stickySecret] : []),
-    ...excluding.flatMap(([both, key, keys]) =>
-      both ? [{ key, problem: `${keys} are mutually exclusive` }] : [],
-    ),
-    ...leaseProblems(kubernetes.leaderElection),
-  ];
-}
-
-function leaseProblems({
-  leaseDurationMs,
-  renewDeadlineMs,
-  retryPeriodMs,
-}: DecodedSections['kubernetes']['leaderElection']): ParameterProblem[] {
-  const problems = [
-    leaseDurationMs < 1_000 && ['lease_duration', 'must be at least 1s'],
-    renewDeadlineMs >= leaseDurationMs && ['renew_deadline', 'must be shorter than lease_duration'],
-    retryPeriodMs * 1.2 >= renewDeadlineMs && [
-      'retry_period',
-      'multiplied by 1.2 must be shorter than renew_deadline',
-    ],
-  ];
-  return problems.flatMap((each) => {
-    if (each === false) return [];
-    const [key = '', problem = ''] = each;
-    return [{ key: `kubernetes.leader_election.${key}`, problem }];
-  });
+function* optionConflicts({ kubernetes }: DecodedSections): Generator<ParameterProblem> {
+  const { connection, leaderElection: lease } = kubernetes;
+  const at = (key: string, problem: string): ParameterProblem => ({ key: `kubernetes${key}`, problem });
+  if (Object.hasOwn(kubernetes.classParameters, 'sticky_secret'))
+    yield at('.defaults.sticky_secret', 'only a class can reference a Secret; use sticky_secret_file here');
+  if (kubernetes.watchNamespaces && kubernetes.namespaceSelector)
+    yield at('', 'watch_namespaces and namespace_selector are mutually exclusive');
+  if (connection.inCluster && connection.kubeconfig)
+    yield at('.connection', 'in_cluster and kubeconfig are mutually exclusive');
+  if (lease.leaseDurationMs < 1_000) yield at('.leader_election.lease_duration', 'must be at least 1s');
+  if (lease.renewDeadlineMs >= lease.leaseDurationMs)
+    yield at('.leader_election.renew_deadline', 'must be shorter than lease_duration');
+  if (lease.retryPeriodMs * 1.2 >= lease.renewDeadlineMs)
+    yield at('.leader_election.retry_period', 'multiplied by 1.2 must be shorter than renew_deadline');
 }
 
 /** Reads the configuration file, or returns the defaults if there is none. Throws ERR_CONFIG_INVALID. */

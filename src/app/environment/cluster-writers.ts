@@ -27,7 +27,7 @@ import { DelayedEventSink } from '../../control-plane/status/delayed-event-sink.
 import { HostRecordWriter } from '../../control-plane/status/host-record-writer.js';
 import { InfrastructureWriter } from '../../control-plane/status/infrastructure-writer.js';
 import { KubeEventSink } from '../../control-plane/status/kube-event-sink.js';
-import { overlayServiceProblems } from '../../control-plane/status/overlay-service-problems.js';
+import { overlayServiceProblems } from '../../control-plane/status/overlay-problems.js';
 import { objectKey } from '../../control-plane/status/status-key.js';
 import type { StatusMetrics } from '../../control-plane/status/status-write.js';
 import { StatusWriter } from '../../control-plane/status/status-writer.js';

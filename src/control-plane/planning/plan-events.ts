@@ -3,6 +3,7 @@ import { collect } from '../../shared/util/collections/collections.js';
 import { perObject } from '../../shared/util/lazy.js';
 import type { Condition } from '../apis/meta.js';
 import type { ObjectRef } from '../apis/object-ref.js';
+import { describeListener } from '../graph/conflicts/listener-conflicts.js';
 import type { Graph, ResolvedGateway, ResolvedListener, ResolvedListenerSet } from '../graph/graph.js';
 import type { ListenerNode } from '../graph/nodes/listener-node.js';
 import {
@@ -23,7 +24,7 @@ export function planEvents(graph: Graph): readonly PlannedEvent[] {
     ),
     ...graph.classes.map(({ ref, accepted }) => classEvent(ref, accepted)),
     ...graph.gateways.flatMap(gatewayEvents),
-    ...collect(graph.listenerSets, knownListenerSetEvents),
+    ...collect(graph.listenerSets, listenerSetEvents),
     ...graph.unappliedPolicies.map(({ ref, description }) =>
       warning(
         ref,
@@ -65,13 +66,11 @@ function gatewayEvents({ node, accepted, address, listeners }: ResolvedGateway):
   return [...events, ...ignoredFieldEvents(node)];
 }
 
-const knownListenerSetEvents = perObject(listenerSetEvents);
-
-function listenerSetEvents({ node, accepted, listeners }: ResolvedListenerSet): readonly PlannedEvent[] {
+const listenerSetEvents = perObject(({ node, accepted, listeners }: ResolvedListenerSet) => {
   const events = listeners.flatMap((listener) => listenerEvents(node.ref, listener));
   if (accepted.status !== 'True') events.push(warning(node.ref, 'Rejected', accepted));
   return [...events, ...ignoredFieldEvents(node)];
-}
+});
 
 /** The API server knows fields that this version does not. */
 export function ignoredFieldEvents({
@@ -174,10 +173,8 @@ function uncertifiedHostEvents({ route, parents }: ResolvedRoute): readonly Plan
         (hostname) => hostname !== listener.hostname && !isCovered(listener, hostname),
       );
       if (uncovered.length === 0) return [];
-      const { owner, name } = listener;
-      const where = `listener ${name} of ${owner.kind} ${owner.namespace}/${owner.name}`;
-      const message = `No certificate of ${where} covers ${uncovered.join(', ')}, so clients will reject the connection`;
-      return [{ ...warning(route.ref, 'TLSSecret', message), listener: name }];
+      const message = `No certificate of ${describeListener(listener)} covers ${uncovered.join(', ')}, so clients will reject the connection`;
+      return [{ ...warning(route.ref, 'TLSSecret', message), listener: listener.name }];
     }),
   );
 }

@@ -119,29 +119,20 @@ export class PolicyStatusPlanner {
       new Map(called.map((key) => [key, true])),
     );
     const installations = hasOtherInstallations ? OTHERS : NO_OTHERS;
+    this.#streamListeners = reuseMap(this.#streamListeners, streamListenersOf(graph));
+    const common = { backends, installations, unused };
     const planned = [
       this.#lists.tls.of(this.#planTls(policies)),
       this.#lists.cache.of(
-        this.#cache.of(cache.policies, {
-          ...cacheReach,
-          backends,
-          byTarget: cache.byTarget,
-          installations,
-          unused,
-        }),
+        this.#cache.of(cache.policies, { ...cacheReach, ...common, byTarget: cache.byTarget }),
       ),
       this.#lists.traffic.of(
         this.#traffic.of(traffic.policies, {
+          ...common,
           reached: traffic.reached,
-          backends,
           reachedByStreams: traffic.reachedByStreams,
           findings: traffic.findings,
-          streamListeners: (this.#streamListeners = reuseMap(
-            this.#streamListeners,
-            streamListenersOf(graph),
-          )),
-          installations,
-          unused,
+          streamListeners: this.#streamListeners,
         }),
       ),
       this.#lists.backends.of(this.#planBackends(xbackends, policies)),
@@ -378,25 +369,16 @@ function backendTlsAncestors(
   use: BackendUse,
   controllerName: string,
 ): readonly AncestorStatus[] {
-  const lostTo = (target: BackendTlsTarget): BackendTlsNode | undefined => {
-    const winner = winnerOfTarget(target, resolution);
-    return winner === node ? undefined : winner;
-  };
   const byGateway = new Map<string, BackendTlsTarget[]>();
-  for (const target of node.targets) {
-    for (const gateway of use.gatewaysOf(target.service, target.sectionName)) {
+  for (const target of node.targets)
+    for (const gateway of use.gatewaysOf(target.service, target.sectionName))
       appendTo(byGateway, gateway, target);
-    }
-  }
   return [...byGateway.keys()].sort().map((gateway) => {
     const targets = byGateway.get(gateway) ?? [];
     const lost = targets.flatMap((target) => {
-      const winner = lostTo(target);
-      return winner
-        ? [
-            `The older BackendTLSPolicy ${winner.id} has the same target (${describe(target)}); merge the two policies`,
-          ]
-        : [];
+      const winner = winnerOfTarget(target, resolution);
+      if (!winner || winner === node) return [];
+      return `The older BackendTLSPolicy ${winner.id} has the same target (${describe(target)}); merge the two policies`;
     });
     const accepted = evaluate(node, lost, targets.length);
     return gatewayAncestor(gateway, controllerName, [accepted, node.resolvedRefs]);

@@ -194,24 +194,22 @@ export class StatusPlanner {
       ...sets,
       ...listeners.map((one) => overlaps.get(one.node.key)),
     ];
-    return this.#gateways.get(node.id, inputs, () => {
-      return {
-        object: node.ref,
-        generation: node.generation,
-        status: {
-          shape: 'gateway',
-          conditions: [...gatewayConditionsOf(gateway, sets), ...(shared ? [shared] : [])],
-          ...scopeOf(gateway),
-          // Also while no listener is valid: what is assigned is adopted from here after a restart.
-          addresses: node.refused && !address.isReserved ? [] : address.addresses,
-          ...(address.recorded && { recordedAddresses: address.recorded }),
-          listeners: listeners.map((listener, index) =>
-            listenerStatusOf(listener, gateway, counts[index] ?? 0, overlaps),
-          ),
-          ...(attachedSets !== undefined && { attachedListenerSets: attachedSets }),
-        },
-      };
-    });
+    return this.#gateways.get(node.id, inputs, () => ({
+      object: node.ref,
+      generation: node.generation,
+      status: {
+        shape: 'gateway',
+        conditions: [...gatewayConditionsOf(gateway, sets), ...(shared ? [shared] : [])],
+        ...scopeOf(gateway),
+        // Also while no listener is valid: what is assigned is adopted from here after a restart.
+        addresses: node.refused && !address.isReserved ? [] : address.addresses,
+        ...(address.recorded && { recordedAddresses: address.recorded }),
+        listeners: listeners.map((listener, index) =>
+          listenerStatusOf(listener, gateway, counts[index] ?? 0, overlaps),
+        ),
+        ...(attachedSets !== undefined && { attachedListenerSets: attachedSets }),
+      },
+    }));
   }
 
   #planTraffic(node: TrafficPolicyNode): PlannedStatus {
@@ -326,9 +324,8 @@ const BY_KIND: ReadonlyMap<Kind, readonly string[]> = new Map<Kind, readonly str
 
 /** Sorted, as the API requires. */
 export function supportedFeatures(installedKinds: ReadonlySet<Kind>): readonly string[] {
-  const features = [...HTTP];
-  for (const [kind, names] of BY_KIND) {
-    if (installedKinds.has(kind)) features.push(...names);
-  }
-  return features.sort();
+  return [
+    ...HTTP,
+    ...[...BY_KIND].flatMap(([kind, names]) => (installedKinds.has(kind) ? names : [])),
+  ].sort();
 }

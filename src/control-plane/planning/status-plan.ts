@@ -68,14 +68,11 @@ export interface GatewayStatus {
   readonly attachedListenerSets?: number;
 }
 
-export interface ListenerSetStatus {
+export interface ListenerSetStatus extends Pick<
+  GatewayStatus,
+  'scope' | 'reaches' | 'conditions' | 'listeners'
+> {
   readonly shape: 'listenerset';
-  /** Which clients can reach it; absent at the shared address. It is not written to the API server. */
-  readonly scope?: AddressScope;
-  /** Whether its load balancer is private or public. This is not written either. */
-  readonly reaches?: Reaches;
-  readonly conditions: readonly Condition[];
-  readonly listeners: readonly ListenerStatus[];
 }
 
 export interface ListenerStatus {

@@ -189,9 +189,11 @@ export class HostRecordWriter {
   /** Writes only over the record that the plan was made from, so a leader with an old view changes no rank. */
   async #replace(observed: string, text: string, term: LeadershipTerm): Promise<boolean> {
     const { client, location, logger } = this.#options;
+    const path = objectPath(CONFIG_MAPS, location);
     try {
+      const stored = await unlessNotFound(client.get(path, term.signal));
       // The UID is known only once the ConfigMap exists.
-      const live = (await this.#read(term)) ?? (observed === '' && (await this.#create(term)));
+      const live = stored ?? (observed === '' && (await this.#create(term)));
       if (!isRecord(live) || recordOf(live, location) !== observed || !term.isCurrent()) return false;
       const [others, uid] = [valueAt(live, 'data'), textAt(live, 'metadata', 'uid')];
       const data = {
@@ -199,7 +201,7 @@ export class HostRecordWriter {
         [location.key]: text,
         ...(uid !== undefined && { [uidKeyOf(location)]: uid }),
       };
-      await client.replace(objectPath(CONFIG_MAPS, location), { ...live, data }, term.signal);
+      await client.replace(path, { ...live, data }, term.signal);
       if (text.length > MAX_RECORD_BYTES - LINE_BYTES)
         logger.warn(
           { configMap: objectKey(location) },
@@ -220,11 +222,6 @@ export class HostRecordWriter {
     const { namespace, name } = this.#options.location;
     const body = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { namespace, name } };
     return this.#options.client.create(collectionPath(CONFIG_MAPS, namespace), body, signal);
-  }
-
-  async #read({ signal }: LeadershipTerm): Promise<unknown> {
-    const { client, location } = this.#options;
-    return await unlessNotFound(client.get(objectPath(CONFIG_MAPS, location), signal));
   }
 }
 

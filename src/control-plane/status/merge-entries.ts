@@ -1,7 +1,6 @@
-import { isRecord } from '../../shared/util/is-record.js';
 import type { AncestorStatus, ParentStatus } from '../planning/status-plan.js';
 import type { ParentReference } from '../apis/object-ref.js';
-import { listAt, numberAt, textAt, type JsonObject } from '../kube/client/json.js';
+import { listAt, numberAt, textAt, valueAt } from '../kube/client/json.js';
 import { sameValue } from '../kube/watch/same-value.js';
 import { mergeConditions, type MergeTime } from './merge-conditions.js';
 
@@ -63,7 +62,7 @@ export function mergeEntries(
       merged.push(before);
       continue;
     }
-    const key = storedRefKey(before, list);
+    const key = refKey(valueAt(before, list.refField));
     const entry = pending.get(key);
     if (entry === undefined) continue;
     pending.delete(key);
@@ -104,19 +103,8 @@ function withinLimit(
     .reverse();
 }
 
-function refKey({ group, kind, namespace, name, sectionName, port }: ParentReference): string {
-  return JSON.stringify([group, kind, namespace ?? '', name, sectionName ?? '', port ?? 0]);
-}
-
-function storedRefKey(entry: unknown, { refField }: EntryList): string {
-  const ref: JsonObject = isRecord(entry) && isRecord(entry[refField]) ? entry[refField] : {};
-  const text = (name: string): string => textAt(ref, name) ?? '';
-  return JSON.stringify([
-    text('group'),
-    text('kind'),
-    text('namespace'),
-    text('name'),
-    text('sectionName'),
-    numberAt(ref, 'port') ?? 0,
-  ]);
+/** Identifies a planned or a stored reference. An absent field equals an empty one. */
+function refKey(ref: unknown): string {
+  const texts = ['group', 'kind', 'namespace', 'name', 'sectionName'].map((name) => textAt(ref, name) ?? '');
+  return JSON.stringify([...texts, numberAt(ref, 'port') ?? 0]);
 }

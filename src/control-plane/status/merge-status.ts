@@ -1,4 +1,4 @@
-import { isRecord } from '../../shared/util/is-record.js';
+import { recordOf } from '../../shared/util/is-record.js';
 import { timestamp } from '../../shared/util/text/format-text.js';
 import { TRICKSTER_GROUP } from '../apis/groups.js';
 import { DEFINITIONS } from '../apis/kinds.js';
@@ -7,10 +7,8 @@ import { condition } from '../graph/conditions/condition.js';
 import type {
   DesiredStatus,
   FilterStatus,
-  GatewayClassStatus,
   GatewayStatus,
   IngressStatus,
-  ListenerSetStatus,
   ListenerStatus,
   PlannedStatus,
 } from '../planning/status-plan.js';
@@ -74,12 +72,8 @@ export function mergeStatus(
   planned: Pick<PlannedStatus, 'generation' | 'status'> & Partial<Pick<PlannedStatus, 'object'>>,
   { controllerName, now }: MergeContext,
 ): JsonObject | undefined {
-  const before: JsonObject = isRecord(current) ? current : {};
-  const owner: EntryOwner = {
-    controllerName,
-    generation: planned.generation,
-    now: timestamp(now),
-  };
+  const before = recordOf(current);
+  const owner: EntryOwner = { controllerName, generation: planned.generation, now: timestamp(now) };
   const fields = { ...before, ...fieldsOf(before, planned.status, owner) };
   const isOwnPolicy =
     planned.status.shape === 'policy' &&
@@ -92,11 +86,27 @@ export function mergeStatus(
 function fieldsOf(before: JsonObject, desired: DesiredStatus, owner: EntryOwner): JsonObject {
   switch (desired.shape) {
     case 'gatewayclass':
-      return gatewayClassFields(before, desired, owner);
+      return {
+        conditions: mergeConditions(
+          listAt(before, 'conditions'),
+          desired.conditions,
+          OWNED.gatewayclass,
+          owner,
+        ),
+        supportedFeatures: desired.supportedFeatures.map((name) => ({ name })),
+      };
     case 'gateway':
       return gatewayFields(before, desired, owner);
     case 'listenerset':
-      return listenerSetFields(before, desired, owner);
+      return {
+        conditions: mergeConditions(
+          listAt(before, 'conditions'),
+          desired.conditions,
+          OWNED.listenerset,
+          owner,
+        ),
+        listeners: mergeListeners(listAt(before, 'listeners'), desired.listeners, owner),
+      };
     case 'route':
       return entryFields(before, desired.parents, PARENTS, owner);
     case 'ingress':
@@ -119,17 +129,8 @@ function stalledFields(status: JsonObject, time: MergeTime): JsonObject {
   const failure = ancestors
     .flatMap((ancestor) => listAt(ancestor, 'conditions'))
     .find((one) => textAt(one, 'type') === 'Accepted' && textAt(one, 'status') === 'False');
-  const stalled =
-    failure === undefined
-      ? []
-      : [
-          condition(
-            'Stalled',
-            'True',
-            textAt(failure, 'reason') ?? 'Invalid',
-            textAt(failure, 'message') ?? '',
-          ),
-        ];
+  const [reason, message] = [textAt(failure, 'reason') ?? 'Invalid', textAt(failure, 'message') ?? ''];
+  const stalled = failure === undefined ? [] : [condition('Stalled', 'True', reason, message)];
   const conditions = mergeConditions(listAt(status, 'conditions'), stalled, OWNED.policy, time);
   return { conditions: conditions.length > 0 ? conditions : undefined, observedGeneration };
 }
@@ -157,13 +158,6 @@ function ingressFields({ addresses }: IngressStatus): JsonObject {
   return { loadBalancer: ingress.length > 0 ? { ingress } : {} };
 }
 
-function gatewayClassFields(before: JsonObject, desired: GatewayClassStatus, time: MergeTime): JsonObject {
-  return {
-    conditions: mergeConditions(listAt(before, 'conditions'), desired.conditions, OWNED.gatewayclass, time),
-    supportedFeatures: desired.supportedFeatures.map((name) => ({ name })),
-  };
-}
-
 function gatewayFields(before: JsonObject, desired: GatewayStatus, time: MergeTime): JsonObject {
   const { addresses, attachedListenerSets } = desired;
   return {
@@ -183,13 +177,6 @@ function toStoredAddress(
 ): unknown {
   const isPruned = routability === '' && before.some((one) => sameValue(one, { type, value }));
   return isPruned ? { type, value } : { type, value, routability };
-}
-
-function listenerSetFields(before: JsonObject, desired: ListenerSetStatus, time: MergeTime): JsonObject {
-  return {
-    conditions: mergeConditions(listAt(before, 'conditions'), desired.conditions, OWNED.listenerset, time),
-    listeners: mergeListeners(listAt(before, 'listeners'), desired.listeners, time),
-  };
 }
 
 /** Exactly the listeners of the spec, in its order. */

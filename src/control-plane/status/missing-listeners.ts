@@ -1,4 +1,3 @@
-import type { Condition } from '../apis/meta.js';
 import { listAt, numberAt, textAt } from '../kube/client/json.js';
 import type { ObservedStatus, StatusKey } from '../kube/watch/status-cache.js';
 import type { StatusPlan } from '../planning/status-plan.js';
@@ -21,23 +20,15 @@ export function findMissingListeners(
     const key = objectKey(object);
     const served = servedListeners(statusOf({ kind: object.kind, key }), generation);
     return status.listeners.flatMap(({ name, conditions, sockets }) => {
-      const isLocal =
-        sockets.length > 0 ||
-        (!portsOnly && conditions.some(({ type, status }) => type === 'ResolvedRefs' && status === 'False'));
+      // An invalid reference is more informative than its consequence.
+      const unresolved = conditions.find(({ type, status }) => type === 'ResolvedRefs' && status === 'False');
+      const isLocal = sockets.length > 0 || (!portsOnly && unresolved !== undefined);
       const problem = conditions.find(({ type }) => type === 'Programmed');
       return isLocal && served.has(name) && problem?.status === 'False'
-        ? [`listener ${name} of ${object.kind} ${key}: ${causeOf(conditions, problem)}`]
+        ? [`listener ${name} of ${object.kind} ${key}: ${(unresolved ?? problem).message}`]
         : [];
     });
   });
-}
-
-/** An invalid reference is more informative than its consequence. */
-function causeOf(conditions: readonly Condition[], problem: Condition): string {
-  return (
-    conditions.find(({ type, status }) => type === 'ResolvedRefs' && status === 'False')?.message ??
-    problem.message
-  );
 }
 
 /** Only statuses of the same generation can be compared. */

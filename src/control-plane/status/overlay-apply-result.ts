@@ -71,22 +71,15 @@ function overlayHttp3(listener: ListenerStatus, { listeners }: ApplyResult): Lis
 }
 
 function failure(listener: string, code: string, message: string): Condition {
-  switch (code) {
-    case 'EADDRINUSE':
-    case 'EACCES':
-      return servingConditions.portUnavailable(listener, message);
-    case 'EADDRNOTAVAIL':
-      return servingConditions.addressNotUsable(listener, message);
-    default:
-      return servingConditions.invalid(listener, message);
-  }
+  if (code === 'EADDRINUSE' || code === 'EACCES') return servingConditions.portUnavailable(listener, message);
+  if (code === 'EADDRNOTAVAIL') return servingConditions.addressNotUsable(listener, message);
+  return servingConditions.invalid(listener, message);
 }
 
 /** A problem that translation already found is the more useful reason. */
 function lower(listener: ListenerStatus, condition: Condition): ListenerStatus {
-  const programmed = listener.conditions.find(({ type }) => type === 'Programmed');
-  if (programmed?.status === 'False') return listener;
-  return { ...listener, conditions: setCondition(listener.conditions, condition) };
+  const conditions = replaceCondition(listener.conditions, condition);
+  return conditions === listener.conditions ? listener : { ...listener, conditions };
 }
 
 /** The Gateway is programmed while a listener is, except that an address of its own that does not work is reported. */

@@ -6,7 +6,7 @@ import type { StoringState } from '../../shared/ir/storing-state.js';
 import type { AncestorStatus, StatusPlan } from '../planning/status-plan.js';
 import { servingConditions } from './status-conditions.js';
 import { describeRefusal } from './storing-refusals.js';
-import { mapStatuses } from './statuses-of-kind.js';
+import { mapSame, mapStatuses } from './statuses-of-kind.js';
 
 /**
  * Reports on a cache policy that it is in force but has never stored a response. Unchanged statuses keep
@@ -16,9 +16,8 @@ export function overlayStoring(plan: StatusPlan, states: readonly StoringState[]
   if (states.every(({ refusal }) => refusal === undefined)) return plan;
   return mapStatuses(plan, ['TricksterCachePolicy'], (status) => {
     if (status.shape !== 'policy') return status;
-    const ancestors = status.ancestors.map((ancestor) => overlayAncestor(ancestor, states));
-    const isSame = ancestors.every((ancestor, index) => ancestor === status.ancestors[index]);
-    return isSame ? status : { ...status, ancestors };
+    const ancestors = mapSame(status.ancestors, (ancestor) => overlayAncestor(ancestor, states));
+    return ancestors === status.ancestors ? status : { ...status, ancestors };
   });
 }
 

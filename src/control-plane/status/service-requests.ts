@@ -126,10 +126,9 @@ export class ServiceRequests {
     }
     if (!parameters) return true;
     const live = await this.#readObject({ kind: 'ConfigMap', ...parameters }, term);
-    const decoded = live === undefined ? undefined : decodeObject('ConfigMap', live);
-    return (
-      decoded !== undefined && 'object' in decoded && sameValue(decoded.object.data ?? {}, parameters.data)
-    );
+    if (live === undefined) return false;
+    const decoded = decodeObject('ConfigMap', live);
+    return 'object' in decoded && sameValue(decoded.object.data ?? {}, parameters.data);
   }
 
   async #applyAddress(

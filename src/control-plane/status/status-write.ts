@@ -186,10 +186,8 @@ export class StatusWrite {
     if (isRejected && failures === 0) logger.error(fields, 'status update rejected by the API server');
     else logger.warn(fields, 'status update failed');
     const wanted = error instanceof KubeApiError ? (error.retryAfterMs ?? 0) : 0;
-    const [afterMs, refusal] = [
-      Math.max(wanted, backoffMs(failures, ERROR_BACKOFF, random)),
-      refusalOf(error),
-    ];
+    const afterMs = Math.max(wanted, backoffMs(failures, ERROR_BACKOFF, random));
+    const refusal = refusalOf(error);
     return { result: 'retry', afterMs, ...(refusal !== undefined && { refusal }) };
   }
 

@@ -118,7 +118,8 @@ export class ListenerWriter {
         events.push(...server.events);
         servers.set(draft.hostname, server.server);
       }
-      const defaultServer = defaultServerAt(socket, parts);
+      const { defaultServerPort = socket.publicPort } = parts;
+      const defaultServer = socket.publicPort === defaultServerPort ? parts.defaultServer : undefined;
       if (defaultServer && !servers.has('') && endsHttps(servers)) servers.set('', defaultServer);
       listeners.push(this.#writeSocket(socket, servers, parts.settingsOf(socket)));
     }
@@ -241,14 +242,4 @@ function endsHttps(servers: ReadonlyMap<string, Server>): boolean {
 
 function carriesHttp({ protocol, tls }: ListenerNode): boolean {
   return protocol === 'http' || tls?.carries === 'http';
-}
-
-function defaultServerAt(
-  { publicPort }: Socket,
-  {
-    defaultServer,
-    defaultServerPort = publicPort,
-  }: Pick<ListenerParts, 'defaultServer' | 'defaultServerPort'>,
-): Server | undefined {
-  return publicPort === defaultServerPort ? defaultServer : undefined;
 }

@@ -61,18 +61,13 @@ export function readControls(
   const problems: string[] = [];
   const controls = new Map<string, AccessControl>();
   for (const { key, name, config, entry } of allEntries(sections, definitions)) {
-    const known = before.get(key);
+    const previous = before.get(key);
+    const context = { key, name, sections, readFile, checkPattern: checkRe2Syntax, addressOf };
     try {
-      controls.set(
-        key,
-        shareStructure(
-          known,
-          config.build(entry, { key, name, sections, readFile, checkPattern: checkRe2Syntax, addressOf }),
-        ),
-      );
+      controls.set(key, shareStructure(previous, config.build(entry, context)));
     } catch (error) {
       problems.push(`${key.replace('/', '.')}: ${messageOf(error)}`);
-      if (known) controls.set(key, known);
+      if (previous) controls.set(key, previous);
     }
   }
   return { controls, problems };

@@ -39,10 +39,5 @@ export const accessLogSection = section(
       meaning: 'Logs the name of the [authenticated](../concepts/authentication.md) user.',
     }),
   },
-  (given): AccessLogOptions => ({
-    enabled: given.enabled,
-    format: given.format,
-    sampleRate: given.sample_rate,
-    users: given.users,
-  }),
+  ({ sample_rate: sampleRate, ...same }): AccessLogOptions => ({ ...same, sampleRate }),
 );

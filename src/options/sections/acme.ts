@@ -2,7 +2,13 @@ import { Type } from '@sinclair/typebox';
 
 import type { AcmeSettings } from '../../control-plane/acme/acme-settings.js';
 import { section, value } from '../../shared/formats/options/fields.js';
-import { readDuration, type Reader, readName } from '../../shared/formats/options/readers.js';
+import {
+  atLeast,
+  readDuration,
+  type Reader,
+  readName,
+  textMatching,
+} from '../../shared/formats/options/readers.js';
 
 export const readDirectoryUrl: Reader<string> = (given) => {
   const url = typeof given === 'string' ? URL.parse(given) : null;
@@ -11,15 +17,9 @@ export const readDirectoryUrl: Reader<string> = (given) => {
     : { problem: 'must be an https URL without credentials' };
 };
 
-export const readEmail: Reader<string> = (given) =>
-  typeof given === 'string' && /^[^\s@,]+@[^\s@,]+$/.test(given)
-    ? { value: given }
-    : { problem: 'must be one email address' };
+export const readEmail = textMatching(/^[^\s@,]+@[^\s@,]+$/, 'must be one email address');
 
-const readInterval: Reader<number> = (given) => {
-  const reading = readDuration(given);
-  return 'value' in reading && reading.value < 1_000 ? { problem: 'must be at least 1s' } : reading;
-};
+const readInterval = atLeast(readDuration, 1_000, '1s');
 
 const externalAccountSection = section(
   {

@@ -2,13 +2,7 @@ import { Type } from '@sinclair/typebox';
 
 import type { FilesOptions, TierOptions } from '../../engine/cache/tiers/tier-options.js';
 import { named, section, value } from '../../shared/formats/options/fields.js';
-import {
-  oneOf,
-  readDuration,
-  type Reader,
-  readName,
-  sizeFrom,
-} from '../../shared/formats/options/readers.js';
+import { atLeast, oneOf, readDuration, readName, sizeFrom } from '../../shared/formats/options/readers.js';
 import { processLimits } from '../../shared/util/process/process-limits.js';
 import { defaultCacheBytes } from '../default-sizes.js';
 import { redisSection } from './redis.js';
@@ -16,10 +10,7 @@ import { redisSection } from './redis.js';
 /** The minimum size of a disk tier, which must hold some objects and the log of changes. */
 const LEAST_BYTES = 16 * 1024 * 1024;
 
-const readBudget: Reader<number> = (given) => {
-  const reading = sizeFrom(0)(given);
-  return 'value' in reading && reading.value < LEAST_BYTES ? { problem: 'must be at least 16Mi' } : reading;
-};
+const readBudget = atLeast(sizeFrom(0), LEAST_BYTES, '16Mi');
 
 /** The second tier on disk. */
 const filesystemSection = section(

@@ -56,11 +56,10 @@ const wafSection = section(
       }),
     ),
   },
-  ({ library, rule_set: ruleSet, timeout, inspectors }): EngineOptions['waf'] => ({
-    library,
+  ({ rule_set: ruleSet, timeout, ...same }): EngineOptions['waf'] => ({
+    ...same,
     ...(ruleSet !== undefined && { ruleSet }),
     timeoutMs: timeout,
-    ...(inspectors !== undefined && { inspectors }),
   }),
 );
 

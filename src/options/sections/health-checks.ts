@@ -3,27 +3,21 @@ import { Type } from '@sinclair/typebox';
 import type { HealthCheck, HttpProbe } from '../../shared/ir/upstream.js';
 import { list, named, section, value } from '../../shared/formats/options/fields.js';
 import {
+  atLeast,
   integerWithin,
   oneOf,
   readDuration,
   readName,
-  type Reader,
   readText,
+  textMatching,
 } from '../../shared/formats/options/readers.js';
 
 const TOKEN = "[A-Za-z0-9!#$%&'*+.^_`|~-]+";
 
-const readPath: Reader<string> = (given) =>
-  typeof given === 'string' && /^\/[!-~]*$/.test(given)
-    ? { value: given }
-    : { problem: 'must be a path that starts with /' };
+const readPath = textMatching(/^\/[!-~]*$/, 'must be a path that starts with /');
 
 /** Reads an interval or timeout of a health check, within the same bounds as Trickster. */
-const readProbeTime: Reader<number> = (given) => {
-  const reading = readDuration(given);
-  if ('value' in reading && reading.value < 100) return { problem: 'must be at least 100ms' };
-  return reading;
-};
+const readProbeTime = atLeast(readDuration, 100, '100ms');
 
 const headers = (meaning: string) =>
   named(value(readText, { meaning: '' }), {
@@ -86,46 +80,28 @@ const healthCheckSection = section(
     failure_threshold: threshold('Consecutive failures that mark an endpoint unhealthy.'),
     recovery_threshold: threshold('Consecutive successes that mark an endpoint healthy again.'),
   },
-  (given): HealthCheck => ({
-    probe: probeOf(given),
-    intervalMs: given.interval,
-    timeoutMs: given.timeout,
-    failureThreshold: given.failure_threshold,
-    recoveryThreshold: given.recovery_threshold,
-  }),
+  ({ protocol, path, query, host, body, expected_body: answerBody, ...fields }): HealthCheck => {
+    const http: HttpProbe = {
+      type: 'http',
+      method: fields.verb.toUpperCase(),
+      path: query === '' ? path : `${path}?${query}`,
+      ...(host !== undefined && { host }),
+      headers: Object.entries(fields.headers),
+      ...(body !== '' && { body }),
+      statuses: fields.expected_codes.map((code) => [code, code] as const),
+      answerHeaders: Object.entries(fields.expected_headers),
+      ...(answerBody !== '' && { answerBody }),
+    };
+    const probes = { http, tcp: { type: 'tcp' }, grpc: { type: 'grpc', service: fields.service } } as const;
+    return {
+      probe: probes[protocol],
+      intervalMs: fields.interval,
+      timeoutMs: fields.timeout,
+      failureThreshold: fields.failure_threshold,
+      recoveryThreshold: fields.recovery_threshold,
+    };
+  },
 );
-
-interface GivenProbe {
-  readonly protocol: 'http' | 'tcp' | 'grpc';
-  readonly verb: string;
-  readonly path: string;
-  readonly query: string;
-  readonly host?: string;
-  readonly headers: Readonly<Record<string, string>>;
-  readonly body: string;
-  readonly service: string;
-  readonly expected_codes: readonly number[];
-  readonly expected_headers: Readonly<Record<string, string>>;
-  readonly expected_body: string;
-}
-
-function probeOf(given: GivenProbe): HealthCheck['probe'] {
-  const { protocol, path, query, host, body, expected_body: answerBody } = given;
-  if (protocol === 'tcp') return { type: 'tcp' };
-  if (protocol === 'grpc') return { type: 'grpc', service: given.service };
-  const probe: HttpProbe = {
-    type: 'http',
-    method: given.verb.toUpperCase(),
-    path: query === '' ? path : `${path}?${query}`,
-    ...(host !== undefined && { host }),
-    headers: Object.entries(given.headers),
-    ...(body !== '' && { body }),
-    statuses: given.expected_codes.map((code) => [code, code] as const),
-    answerHeaders: Object.entries(given.expected_headers),
-    ...(answerBody !== '' && { answerBody }),
-  };
-  return probe;
-}
 
 export const defaultHealthCheckSection = Type.Optional(healthCheckSection);
 

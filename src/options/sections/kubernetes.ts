@@ -9,6 +9,7 @@ import {
   type Reader,
   readFlag,
   readName,
+  textMatching,
 } from '../../shared/formats/options/readers.js';
 import { type IngressOptions, ingressSection } from './ingress.js';
 
@@ -45,13 +46,11 @@ const leaderElectionSection = section(
       meaning: 'The interval between attempts to acquire or renew the Lease.',
     }),
   },
-  (given): LeaderElectionOptions => ({
-    enabled: given.enabled,
-    ...(given.namespace !== undefined && { namespace: given.namespace }),
-    name: given.name,
-    leaseDurationMs: given.lease_duration,
-    renewDeadlineMs: given.renew_deadline,
-    retryPeriodMs: given.retry_period,
+  ({ lease_duration, renew_deadline, retry_period, ...same }): LeaderElectionOptions => ({
+    ...same,
+    leaseDurationMs: lease_duration,
+    renewDeadlineMs: renew_deadline,
+    retryPeriodMs: retry_period,
   }),
 );
 
@@ -112,20 +111,17 @@ const publishedServiceSection = section(
   {},
 );
 
-const readControllerName: Reader<string> = (given) =>
-  typeof given === 'string' && /^[^/\s]+\/.+$/.test(given)
-    ? { value: given }
-    : { problem: 'must be a domain and a path, such as example.com/gateway-controller' };
+const readControllerName = textMatching(
+  /^[^/\s]+\/.+$/,
+  'must be a domain and a path, such as example.com/gateway-controller',
+);
 
-const readNamespace: Reader<string> = (given) =>
-  typeof given === 'string' && /^[a-z0-9-]{1,63}$/.test(given)
-    ? { value: given }
-    : { problem: 'must be the name of a namespace, such as shop' };
+const readNamespace = textMatching(/^[a-z0-9-]{1,63}$/, 'must be the name of a namespace, such as shop');
 
-const readServiceKey: Reader<string> = (given) =>
-  typeof given === 'string' && /^[a-z0-9-]+\/[a-z0-9-]+$/.test(given)
-    ? { value: given }
-    : { problem: 'must be a namespace and a name, such as auth/oauth2-proxy' };
+const readServiceKey = textMatching(
+  /^[a-z0-9-]+\/[a-z0-9-]+$/,
+  'must be a namespace and a name, such as auth/oauth2-proxy',
+);
 
 const readParameter: Reader<string> = (given) =>
   ['string', 'number', 'boolean'].includes(typeof given)

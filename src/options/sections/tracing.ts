@@ -14,14 +14,10 @@ const COLLECTOR_PATH = '/v1/traces';
 
 /** Reads the collector's address: `host:port` as in Trickster, or a full URL. */
 const readEndpoint: Reader<string> = (given) => {
-  const problem = {
-    problem: 'must be the address of a collector, such as http://collector:4318 or collector:4318',
-  };
-  if (typeof given !== 'string' || given.trim() === '') return problem;
-  const text = given.includes('://') ? given : `http://${given}`;
-  if (!URL.canParse(text)) return problem;
-  const url = new URL(text);
-  if (url.protocol !== 'http:' && url.protocol !== 'https:') return problem;
+  const text = typeof given === 'string' ? given : '';
+  const url = URL.parse(text.includes('://') ? text : `http://${text}`);
+  if (url?.protocol !== 'http:' && url?.protocol !== 'https:')
+    return { problem: 'must be the address of a collector, such as http://collector:4318 or collector:4318' };
   if (url.pathname === '/') url.pathname = COLLECTOR_PATH;
   return { value: url.href };
 };

@@ -37,3 +37,8 @@ export function messageOf(error: unknown): string {
 export function hasCode(error: unknown, code: string): boolean {
   return error instanceof Error && 'code' in error && error.code === code;
 }
+
+/** Returns the error for a wrong use of a command, which exits with status 2. */
+export function usageError(message: string): OperatorError {
+  return new OperatorError('ERR_USAGE', message);
+}

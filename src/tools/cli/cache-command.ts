@@ -8,7 +8,7 @@ import {
 import { ageText, countText, labelOf, sizeText } from '../../operations/management/api/format.js';
 import type { Explanation } from '../../operations/management/api/routes.js';
 import { describeRefusal } from '../../control-plane/status/storing-refusals.js';
-import { OperatorError } from '../../shared/util/errors.js';
+import { usageError } from '../../shared/util/errors.js';
 import { type ManagementAccess, queryManagement } from './query-management.js';
 import { printable, table } from './terminal-text.js';
 
@@ -23,10 +23,7 @@ export async function cacheCommand(url: string | undefined, options: CacheOption
   const { host, most, output } = options;
   // `localhost:8080/a` is a URL too, with the scheme `localhost` and no host.
   if (url !== undefined && !URL.parse(url)?.host)
-    throw new OperatorError(
-      'ERR_USAGE',
-      `${url} is not an absolute URL such as https://shop.example.com/cart`,
-    );
+    throw usageError(`${url} is not an absolute URL such as https://shop.example.com/cart`);
   const query = new URLSearchParams(
     url === undefined ? { most, ...(host !== undefined && { host }) } : { url },
   ).toString();

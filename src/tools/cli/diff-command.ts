@@ -6,7 +6,7 @@ import { readFiles, STANDARD_INPUT } from '../../control-plane/files/read-files.
 import { NEWEST } from '../../control-plane/files/tracked-object.js';
 import { loadOptions } from '../../options/parse-options.js';
 import type { Options } from '../../options/schema.js';
-import { OperatorError } from '../../shared/util/errors.js';
+import { OperatorError, usageError } from '../../shared/util/errors.js';
 import { overlay, withAges, withDefaultAge } from '../diff/apply-objects.js';
 import { diffTranslations } from '../diff/diff-translations.js';
 import { type Diff, FINDING_KINDS, type Inconclusive } from '../diff/finding.js';
@@ -36,7 +36,7 @@ export interface DiffOptions {
 export function diffCommand(oldPath: string, newPath: string, options: DiffOptions): Report {
   const { common = [], standardInput } = options;
   if ([oldPath, newPath, ...common].filter((path) => path === STANDARD_INPUT).length > 1) {
-    throw new OperatorError('ERR_USAGE', 'Only one input can be standard input (-)');
+    throw usageError('Only one input can be standard input (-)');
   }
   // Most documents are the same on both sides, and parsing is most of the work.
   const read = memoized(readDocument);

@@ -9,7 +9,7 @@ import type {
   Explanation,
   PolicyView,
 } from '../../operations/management/api/routes.js';
-import { OperatorError } from '../../shared/util/errors.js';
+import { usageError } from '../../shared/util/errors.js';
 import { type ManagementAccess, queryManagement } from './query-management.js';
 import { remedyText } from '../../shared/causes/object-problems.js';
 
@@ -23,10 +23,7 @@ export function parseRequest(words: readonly string[], headers: readonly string[
   const [method = '', text = ''] = words.length > 1 ? words : ['GET', words[0] ?? ''];
   const url = URL.parse(text);
   if (words.length > 2 || !url?.host)
-    throw new OperatorError(
-      'ERR_USAGE',
-      'explain needs [METHOD] URL, such as GET https://shop.example.com/cart',
-    );
+    throw usageError('explain needs [METHOD] URL, such as GET https://shop.example.com/cart');
   return { method, url, headers };
 }
 

@@ -6,7 +6,7 @@ import { readFiles } from '../../control-plane/files/read-files.js';
 import { NEWEST } from '../../control-plane/files/tracked-object.js';
 import { Diagnostics } from '../../operations/diagnostics/diagnostics.js';
 import { loadOptions } from '../../options/parse-options.js';
-import { OperatorError } from '../../shared/util/errors.js';
+import { usageError } from '../../shared/util/errors.js';
 import { withDefaultAge } from '../diff/apply-objects.js';
 import { EXIT } from './exit-codes.js';
 import { type ExplainOptions, parseRequest, printExplanation } from './explain-command.js';
@@ -30,7 +30,7 @@ export function explainFiles(
 ): Translated {
   // A shell pattern after --source would otherwise turn its second file into the method.
   const stray = words.slice(0, -1).find((word) => existsSync(word));
-  if (stray !== undefined) throw new OperatorError('ERR_USAGE', `${stray} needs a --source of its own`);
+  if (stray !== undefined) throw usageError(`${stray} needs a --source of its own`);
   const request = parseRequest(words, options.header);
   const state = readFiles(paths, options.standardInput);
   const { options: loaded } = loadOptions(options.config);

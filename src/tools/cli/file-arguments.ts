@@ -5,6 +5,7 @@ import { Option } from 'commander';
 
 import { STANDARD_INPUT } from '../../control-plane/files/read-files.js';
 import type { Translated } from './translate-command.js';
+import type { Report } from './validate-command.js';
 
 export const PATHS = 'files or directories; - reads standard input';
 
@@ -15,7 +16,7 @@ export async function standardInputFor(paths: readonly string[]): Promise<{ stan
 }
 
 /** Prints a result and the problems of its files, and returns the exit status. */
-export function printResult({ text, problems, exitCode }: Translated): number {
+export function printResult({ text, problems = [], exitCode }: Report & Partial<Translated>): number {
   process.stdout.write(text);
   for (const problem of problems) process.stderr.write(`${problem}\n`);
   return exitCode;

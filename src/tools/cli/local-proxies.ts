@@ -18,7 +18,7 @@ import { dirname, join } from 'node:path';
 import { type Static, type TSchema, Type } from '@sinclair/typebox';
 import { Value } from '@sinclair/typebox/value';
 
-import { hasCode, messageOf, OperatorError } from '../../shared/util/errors.js';
+import { hasCode, messageOf, OperatorError, usageError } from '../../shared/util/errors.js';
 import { assertTrusted } from '../../shared/util/file-trust.js';
 
 const PREFIX = 'trickster-proxy-';
@@ -125,10 +125,7 @@ export function findLocalProxy(
   if (meant && others.length === 0) return meant;
   const choices = proxies.map((proxy) => `\n  --mgmt ${proxy.mgmt} for the proxy on port ${proxy.port}`);
   if (!proxies.some(isAtMgmt)) choices.push(`\n  --mgmt ${mgmt.origin} for another gateway`);
-  throw new OperatorError(
-    'ERR_USAGE',
-    `The purge may be meant for several gateways. Choose one:${choices.join('')}`,
-  );
+  throw usageError(`The purge may be meant for several gateways. Choose one:${choices.join('')}`);
 }
 
 function accepts({ tokenFile }: LocalProxy, token: string): boolean {

@@ -25,7 +25,7 @@ import { loadClientOf } from '../../app/environment/client-library.js';
 import { loadOptions } from '../../options/parse-options.js';
 import type { Options } from '../../options/schema.js';
 import type { IngressOptions } from '../../options/sections/ingress.js';
-import { OperatorError } from '../../shared/util/errors.js';
+import { usageError } from '../../shared/util/errors.js';
 import { isRecord, recordsOf } from '../../shared/util/is-record.js';
 import { describe, type SourceObject } from '../migrate/conversion.js';
 import { convertForeignIngresses } from '../migrate/foreign-ingresses.js';
@@ -312,12 +312,9 @@ function settingsFor(
 }
 
 function print(objects: readonly object[], output: string): string {
-  switch (output) {
-    case 'json':
-      return `${JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objects }, undefined, 2)}\n`;
-    case 'yaml':
-      return objects.map((object) => stringify(object, { aliasDuplicateObjects: false })).join('---\n');
-    default:
-      throw new OperatorError('ERR_USAGE', `output ${output} is not one of yaml, json`);
-  }
+  if (output === 'json')
+    return `${JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objects }, undefined, 2)}\n`;
+  if (output === 'yaml')
+    return objects.map((object) => stringify(object, { aliasDuplicateObjects: false })).join('---\n');
+  throw usageError(`output ${output} is not one of yaml, json`);
 }

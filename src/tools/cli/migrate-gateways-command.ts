@@ -10,7 +10,7 @@ import type { FilesState } from '../../control-plane/files/files-state.js';
 import { omittedObjects } from '../../control-plane/files/omitted-objects.js';
 import { STANDARD_INPUT } from '../../control-plane/files/read-files.js';
 import type { Options } from '../../options/schema.js';
-import { isRecord } from '../../shared/util/is-record.js';
+import { isRecord, recordOf } from '../../shared/util/is-record.js';
 import { count } from '../../shared/util/text/format-text.js';
 import {
   type ConversionFinding,
@@ -273,7 +273,7 @@ function keptObjectsOf({ files }: FilesState): readonly SourceObject[] {
     .flatMap(({ raw, name, namespace }) => {
       const { apiVersion, kind, metadata, spec } = raw ?? {};
       if (typeof apiVersion !== 'string' || typeof kind !== 'string' || name === undefined) return [];
-      const { creationTimestamp: created, annotations, labels } = isRecord(metadata) ? metadata : {};
+      const { creationTimestamp: created, annotations, labels } = recordOf(metadata);
       const className = isRecord(annotations) ? annotations[LEGACY_CLASS_ANNOTATION] : undefined;
       return {
         apiVersion,
@@ -287,7 +287,7 @@ function keptObjectsOf({ files }: FilesState): readonly SourceObject[] {
           ...(typeof created === 'string' && { creationTimestamp: created }),
           ...(typeof className === 'string' && { annotations: { [LEGACY_CLASS_ANNOTATION]: className } }),
         },
-        spec: isRecord(spec) ? spec : {},
+        spec: recordOf(spec),
         lacksNamespace: namespace === undefined,
       };
     });

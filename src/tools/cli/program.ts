@@ -30,7 +30,7 @@ import { EXIT } from './exit-codes.js';
 import { addMissing, PATHS, printResult, standardInputFor } from './file-arguments.js';
 import { addQueryCommands, purgeDefinition } from './operator-commands.js';
 import { readToken } from './query-management.js';
-import { demoOriginCommand, type DemoOriginFlags } from './demo-origin-command.js';
+import { demoOriginCommand } from './demo-origin-command.js';
 import type { KubectlFlags } from './plugin/kubectl.js';
 import type { PodFlags } from './plugin/pod-forwards.js';
 import type { MigrateOptions } from './migrate-command.js';
@@ -86,7 +86,8 @@ export function createProgram(exit: Exit): Command {
     .showHelpAfterError('Add --help for the usage.');
   addRun(program, exit);
   addProxy(program, exit);
-  addOffline(program, exit);
+  addValidate(program, exit);
+  addTranslate(program, exit);
   addDiff(program, exit);
   addMigrate(program, exit);
   addCompare(program, exit, async (flags, kinds, foreign) => {
@@ -219,14 +220,11 @@ function addValidate(program: Command, exit: Exit): void {
     const report = flags.cluster
       ? await (await import('./plugin/validate-live.js')).validateLive(flags)
       : (await import('./validate-command.js')).validateCommand(paths, { ...flags, ...input });
-    process.stdout.write(report.text);
-    exit(report.exitCode);
+    exit(printResult(report));
   });
 }
 
-/** Commands that read files and need no running process. */
-function addOffline(program: Command, exit: Exit): void {
-  addValidate(program, exit);
+function addTranslate(program: Command, exit: Exit): void {
   program
     .command('translate')
     .description('print the configuration and statuses that manifests produce')
@@ -271,9 +269,7 @@ function addDiff(program: Command, exit: Exit): void {
     .action(async (before: string, after: string, options: DiffOptions) => {
       const { diffCommand } = await import('./diff-command.js');
       const input = await standardInputFor([before, after, ...(options.common ?? [])]);
-      const { text, exitCode } = diffCommand(before, after, { ...options, ...input });
-      process.stdout.write(text);
-      exit(exitCode);
+      exit(printResult(diffCommand(before, after, { ...options, ...input })));
     });
 }
 
@@ -339,9 +335,7 @@ function addDemoOrigin(program: Command): void {
     .description('run a demo backend that echoes requests; responses under /cached are cacheable')
     .option('--port <port>', 'port to listen on', toPort, 8080)
     .option('--address <address>', 'address to listen on', '0.0.0.0')
-    .action(async (flags: DemoOriginFlags) => {
-      await demoOriginCommand(flags);
-    });
+    .action(demoOriginCommand);
 }
 
 interface QueryFlags extends ExplainFilesOptions {

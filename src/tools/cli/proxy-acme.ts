@@ -6,7 +6,7 @@ import { stringify } from 'yaml';
 
 import { readDirectoryUrl, readEmail } from '../../options/sections/acme.js';
 import type { Reader } from '../../shared/formats/options/readers.js';
-import { OperatorError } from '../../shared/util/errors.js';
+import { usageError } from '../../shared/util/errors.js';
 
 export interface AcmeFlags {
   readonly acme?: boolean;
@@ -31,11 +31,11 @@ export const HTTPS_PORT = 443;
 export function acmePortsOf(flags: AcmeFlags): AcmePorts | undefined {
   if (Object.keys(acmeValuesOf(flags)).length === 0 && flags.acme !== true) {
     if (flags.httpPort === undefined) return undefined;
-    throw new OperatorError('ERR_USAGE', '--http-port needs --acme');
+    throw usageError('--http-port needs --acme');
   }
   const ports = { port: flags.port ?? HTTPS_PORT, httpPort: flags.httpPort ?? 80 };
   const problem = ports.port === ports.httpPort ? '--port and --http-port must differ' : conflictOf(flags);
-  if (problem !== undefined) throw new OperatorError('ERR_USAGE', problem);
+  if (problem !== undefined) throw usageError(problem);
   return ports;
 }
 
@@ -62,7 +62,7 @@ export function acmeValuesOf({ acmeDirectory, acmeEmail, acmeStorage }: AcmeFlag
 
 function checked(flag: string, given: string, read: Reader<string>): string {
   const reading = read(given);
-  if ('problem' in reading) throw new OperatorError('ERR_USAGE', `${flag} ${reading.problem}`);
+  if ('problem' in reading) throw usageError(`${flag} ${reading.problem}`);
   return reading.value;
 }
 

@@ -11,7 +11,7 @@ import type { OptionValues } from '../../options/option-values.js';
 import { loadOptions } from '../../options/parse-options.js';
 import type { Options } from '../../options/schema.js';
 import { fileChanges } from '../../shared/util/async/file-changes.js';
-import { messageOf, OperatorError } from '../../shared/util/errors.js';
+import { messageOf, OperatorError, usageError } from '../../shared/util/errors.js';
 import { EXIT } from './exit-codes.js';
 import { createProxyDirectory, ensureToken, recordProxy } from './local-proxies.js';
 import { type AcmeFlags, acmeHint, acmePortsOf, acmeValuesOf } from './proxy-acme.js';
@@ -29,11 +29,9 @@ import { managementOrigin } from './welcome.js';
 
 export interface ProxyFlags extends AcmeFlags {
   readonly to: readonly string[];
-  readonly port?: number;
   readonly mgmtPort?: number;
   readonly metricsPort?: number;
   readonly tokenFile?: string;
-  readonly tlsCert?: string;
   readonly tlsKey?: string;
   readonly cache?: boolean;
   readonly assets?: readonly string[];
@@ -41,7 +39,6 @@ export interface ProxyFlags extends AcmeFlags {
   readonly cacheWithCookies?: boolean;
   readonly cacheDir?: string;
   readonly provider?: string;
-  readonly print?: 'standalone' | 'cluster';
   readonly config?: string;
 }
 
@@ -127,8 +124,7 @@ function portHint({ print }: ProxyFlags, { port }: ProxySettings): string {
 function settingsOf(flags: ProxyFlags, { kubernetes }: Options): ProxySettings {
   const { to, port, hostname, tlsCert, tlsKey, assets = [], provider, print } = flags;
   const hasTls = tlsCert !== undefined;
-  if (hasTls !== (tlsKey !== undefined))
-    throw new OperatorError('ERR_USAGE', '--tls-cert and --tls-key must be given together');
+  if (hasTls !== (tlsKey !== undefined)) throw usageError('--tls-cert and --tls-key must be given together');
   const ports = print === 'cluster' ? CLUSTER_PORTS : STANDALONE_PORTS;
   return {
     to: parseBackendUrls(to),
@@ -160,8 +156,7 @@ function checked(manifests: string): string {
     ({ severity }) => severity === 'error',
   );
   if (!problem) return manifests;
-  throw new OperatorError(
-    'ERR_USAGE',
+  throw usageError(
     `The flags produce an invalid ${problem.object?.kind ?? 'object'}: ${problem.path} ${problem.message}`,
   );
 }

@@ -5,7 +5,7 @@ import { GATEWAY_GROUP, TRICKSTER_GROUP } from '../../control-plane/apis/groups.
 import { ENDPOINT_ANNOTATION } from '../../control-plane/files/service-endpoints.js';
 import { ACME } from '../../control-plane/graph/references/tls-options.js';
 import { ASSET_CACHING, MAX_ASSET_PREFIXES } from '../../shared/ir/asset-recipe.js';
-import { OperatorError } from '../../shared/util/errors.js';
+import { usageError } from '../../shared/util/errors.js';
 import { portOf } from './local-proxies.js';
 import { HTTPS_PORT } from './proxy-acme.js';
 
@@ -40,10 +40,9 @@ const API = `${GATEWAY_GROUP}/v1`;
 export function parseBackendUrls([text = '', ...texts]: readonly string[]): Backends {
   const [first, others] = [parseBackendUrl(text), texts.map(parseBackendUrl)];
   if (others.some(({ protocol, pathname }) => protocol !== first.protocol || pathname !== first.pathname))
-    throw new OperatorError('ERR_USAGE', 'Every --to must have the same scheme and path');
+    throw usageError('Every --to must have the same scheme and path');
   if (first.protocol === 'https:' && others.some(({ hostname }) => hostname !== first.hostname))
-    throw new OperatorError(
-      'ERR_USAGE',
+    throw usageError(
       'Every --to with https must have the same hostname, because one name is verified and sent as Host',
     );
   return [first, ...others];
@@ -54,17 +53,11 @@ function parseBackendUrl(given: string): URL {
   const text = given.trim().replace(/^(https?:\/\/)?:?(\d+)(?=\/|$)/, '$1localhost:$2');
   const url = URL.parse(text.includes('://') ? text : `http://${text}`);
   if (!url || !['http:', 'https:'].includes(url.protocol) || url.port === '0')
-    throw new OperatorError(
-      'ERR_USAGE',
-      '--to must be a port, or an http or https URL such as http://localhost:3000',
-    );
+    throw usageError('--to must be a port, or an http or https URL such as http://localhost:3000');
   if (url.username + url.password + url.search + url.hash !== '')
-    throw new OperatorError('ERR_USAGE', '--to must not have credentials, a query or a fragment');
+    throw usageError('--to must not have credentials, a query or a fragment');
   if (url.protocol === 'https:' && isAddress(url))
-    throw new OperatorError(
-      'ERR_USAGE',
-      "--to with https needs a hostname, to verify the backend's certificate",
-    );
+    throw usageError("--to with https needs a hostname, to verify the backend's certificate");
   return url;
 }
 
@@ -90,7 +83,7 @@ export function clusterObjects(settings: ProxySettings): readonly object[] {
   const namespace = serviceOf(settings.to[0]).namespace;
   const services = settings.to.map(serviceOf);
   if (services.some((service) => service.namespace !== namespace))
-    throw new OperatorError('ERR_USAGE', '--print cluster needs every --to in the same namespace');
+    throw usageError('--print cluster needs every --to in the same namespace');
   return routingObjects(
     settings,
     services.map(({ name, port }) => ({ name, port })),
@@ -101,8 +94,7 @@ export function clusterObjects(settings: ProxySettings): readonly object[] {
 function serviceOf(to: URL): ServicePort & { readonly namespace: string | undefined } {
   const [name = '', namespace, domain = 'svc'] = to.hostname.split('.');
   if (isAddress(to) || name === 'localhost' || domain !== 'svc')
-    throw new OperatorError(
-      'ERR_USAGE',
+    throw usageError(
       '--print cluster needs --to with a Service, such as http://shop:80 or http://shop.team.svc:80',
     );
   return { name, namespace, port: portOf(to) };
@@ -113,12 +105,8 @@ function routingObjects(
   services: readonly ServicePort[],
   namespace: string | undefined,
 ): readonly object[] {
-  const {
-    to: [to],
-    port,
-    httpPort,
-    assets,
-  } = settings;
+  const { port, httpPort, assets } = settings;
+  const [to] = settings.to;
   const object = (apiVersion: string, kind: string, spec: object, name = PROXY_NAME): object => ({
     apiVersion,
     kind,
@@ -211,20 +199,18 @@ function isAddress({ hostname }: URL): boolean {
 export function parseAssetPrefixes(texts: readonly string[]): readonly string[] {
   const prefixes = [...new Set(texts.map(parseAssetPrefix))];
   if (prefixes.length > MAX_ASSET_PREFIXES)
-    throw new OperatorError('ERR_USAGE', `--assets can be given at most ${MAX_ASSET_PREFIXES} times`);
+    throw usageError(`--assets can be given at most ${MAX_ASSET_PREFIXES} times`);
   return prefixes;
 }
 
 function parseAssetPrefix(text: string): string {
   const prefix = text.trim().replace(/(?<!\/)\/+$/, '');
   if (prefix === '')
-    throw new OperatorError(
-      'ERR_USAGE',
+    throw usageError(
       '--assets must not be /, because no request would keep its cookies; name the prefix of the static files, such as /assets',
     );
   if (!/^\/[^*?,\s]+$/.test(prefix))
-    throw new OperatorError(
-      'ERR_USAGE',
+    throw usageError(
       `--assets must be one path prefix without wildcards, such as /assets, but is ${JSON.stringify(text)}`,
     );
   return prefix;

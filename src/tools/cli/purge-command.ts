@@ -2,7 +2,7 @@ import { lookup } from 'node:dns/promises';
 
 import { purgeProblems, type PurgeRequest } from '../../shared/ir/purge-request.js';
 import { countText } from '../../operations/management/api/format.js';
-import { messageOf, OperatorError } from '../../shared/util/errors.js';
+import { messageOf, OperatorError, usageError } from '../../shared/util/errors.js';
 import { findLocalProxy } from './local-proxies.js';
 import { ManagementRefusal, readToken, requestManagement } from './query-management.js';
 
@@ -35,10 +35,7 @@ export interface PurgeOutcome {
 export async function purgeCommand(urls: readonly string[], options: PurgeOptions): Promise<string> {
   const request = purgeRequestOf(urls, options);
   if (!URL.canParse(options.mgmt))
-    throw new OperatorError(
-      'ERR_USAGE',
-      `--mgmt: ${options.mgmt} is not a URL such as http://127.0.0.1:8484`,
-    );
+    throw usageError(`--mgmt: ${options.mgmt} is not a URL such as http://127.0.0.1:8484`);
   const given = await readToken(options.tokenFile);
   const proxy = findLocalProxy({
     mgmt: new URL(options.mgmt),
@@ -70,7 +67,7 @@ export function purgeRequestOf(urls: readonly string[], flags: PurgeFlags): Purg
   for (const url of urls.filter((one) => one.endsWith('*')))
     process.stderr.write(`warning: * is not a wildcard in ${url}; use --prefix ${url.slice(0, -1)}\n`);
   const problems = purgeProblems(request);
-  if (problems.length > 0) throw new OperatorError('ERR_USAGE', problems.join('\n'));
+  if (problems.length > 0) throw usageError(problems.join('\n'));
   return request;
 }
 

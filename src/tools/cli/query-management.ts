@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { text } from 'node:stream/consumers';
 
-import { messageOf, OperatorError } from '../../shared/util/errors.js';
+import { messageOf, OperatorError, usageError } from '../../shared/util/errors.js';
 
 /** How a command reaches a running gateway. */
 export interface ManagementAccess {
@@ -65,8 +65,5 @@ export async function readToken(file: string | undefined): Promise<string | unde
   } catch (cause) {
     throw new OperatorError('ERR_USAGE', `--token-file: cannot read ${file}: ${messageOf(cause)}`, { cause });
   }
-  throw new OperatorError(
-    'ERR_USAGE',
-    `--token-file: ${file} is empty. Put a token from mgmt.token_file into it.`,
-  );
+  throw usageError(`--token-file: ${file} is empty. Put a token from mgmt.token_file into it.`);
 }

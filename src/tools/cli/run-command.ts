@@ -11,7 +11,7 @@ import { optionReloads, OptionsFile } from '../../options/options-file.js';
 import type { Input, RunOptions } from '../../options/run-options.js';
 import type { Options } from '../../options/schema.js';
 import { standardOutput, standardOutputLost } from '../../shared/telemetry/standard-output.js';
-import { OperatorError } from '../../shared/util/errors.js';
+import { usageError } from '../../shared/util/errors.js';
 import { releaseCompileCache } from '../../shared/util/process/compile-cache.js';
 import { compactHeap } from '../../shared/util/process/heap.js';
 import { productVersion } from '../../shared/util/version.js';
@@ -86,7 +86,7 @@ function inputOf(
   { kubernetes }: Options,
 ): Input {
   if (source !== undefined && kubeconfig !== undefined) {
-    throw new OperatorError('ERR_USAGE', '--source and --kubeconfig are mutually exclusive');
+    throw usageError('--source and --kubeconfig are mutually exclusive');
   }
   if (source !== undefined) return { type: 'files', directory: source, allowInvalidFiles };
   const file = kubeconfig ?? kubernetes.connection.kubeconfig;

@@ -3,7 +3,7 @@ import { stringify } from 'yaml';
 import { parseObjectKey } from '../../shared/formats/object-keys.js';
 import { KINDS } from '../../control-plane/apis/kinds.js';
 import { isBad, isNote } from '../../control-plane/planning/condition-state.js';
-import { OperatorError } from '../../shared/util/errors.js';
+import { usageError } from '../../shared/util/errors.js';
 import { objectId } from '../../operations/diagnostics/object-ids.js';
 import { ageText, labelOf } from '../../operations/management/api/format.js';
 import type { Overview, Problem } from '../../operations/management/api/overview.js';
@@ -33,8 +33,7 @@ export function kindNamed(name: string): string {
   const known = KINDS.find(({ kind, plural }) => [kind.toLowerCase(), plural].includes(requested));
   const kind = known?.kind ?? SHORT_NAMES[requested];
   if (kind !== undefined) return kind;
-  throw new OperatorError(
-    'ERR_USAGE',
+  throw usageError(
     `there is no kind ${JSON.stringify(name)}, but there are ${KINDS.map(({ kind }) => kind).join(', ')}`,
   );
 }
@@ -63,7 +62,7 @@ export async function statusCommand(name: string | undefined, options: StatusOpt
   if (output === 'json') return `${JSON.stringify(statuses, undefined, 2)}\n`;
   if (output === 'yaml') return stringify(statuses);
   if (output !== undefined && output !== 'wide')
-    throw new OperatorError('ERR_USAGE', `--output: ${output} is not supported. Use wide, yaml or json.`);
+    throw usageError(`--output: ${output} is not supported. Use wide, yaml or json.`);
   const { entries, undescribed } = await readEntries(name, statuses, options);
   if (entries.length === 0) return 'No objects found.\n';
   const listed = entries.filter(({ verdict }) => options.short !== true || verdict !== 'ok');

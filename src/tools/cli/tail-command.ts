@@ -4,7 +4,7 @@ import { TAIL_ENTRIES_PER_SECOND, type TailEntry } from '../../shared/ir/tail.js
 import type { WafFinding } from '../../shared/ir/waf-finding.js';
 import { countText, latencyText } from '../../operations/management/api/format.js';
 import { type TailLine, tailLines } from '../../operations/management/api/tail.js';
-import { messageOf, OperatorError } from '../../shared/util/errors.js';
+import { messageOf, OperatorError, usageError } from '../../shared/util/errors.js';
 import { type ManagementAccess, ManagementRefusal, requestManagement } from './query-management.js';
 import { printable } from './terminal-text.js';
 
@@ -26,9 +26,7 @@ export async function tailCommand(options: TailOptions, { print, warn }: TailOut
   const { host = '', route = '', status = '', output } = options;
   const path = `/trickster/tail?${new URLSearchParams({ host, route: withNamespace(route), status }).toString()}`;
   const { body } = await requestManagement(options, path, {}).catch((error: unknown) => {
-    throw error instanceof ManagementRefusal && error.status === 400
-      ? new OperatorError('ERR_USAGE', error.reason)
-      : error;
+    throw error instanceof ManagementRefusal && error.status === 400 ? usageError(error.reason) : error;
   });
   warn('Waiting for requests. Press Ctrl-C to stop.');
   const explained = new Set<string>();
@@ -64,24 +62,8 @@ function explainOnce(
 }
 
 function describeEntry(entry: TailEntry & { readonly replica: string }): string {
-  const {
-    atMs,
-    status,
-    durationMs,
-    cache = '-',
-    method,
-    host,
-    path,
-    route,
-    rule,
-    endpoint,
-    client,
-    replica,
-    grpcStatus,
-    cause,
-    error,
-    waf,
-  } = entry;
+  const { atMs, status, durationMs, cache = '-', method, host, path } = entry;
+  const { route, rule, endpoint, client, replica, grpcStatus, cause, error, waf } = entry;
   const fields = Object.entries({
     route,
     rule,

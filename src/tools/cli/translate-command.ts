@@ -5,7 +5,7 @@ import { formatProblem } from '../../control-plane/files/file-problem.js';
 import { readFiles } from '../../control-plane/files/read-files.js';
 import { isFallbackCertificate } from '../../control-plane/secrets/fallback-certificate.js';
 import { loadOptions } from '../../options/parse-options.js';
-import { OperatorError } from '../../shared/util/errors.js';
+import { usageError } from '../../shared/util/errors.js';
 import { EXIT } from './exit-codes.js';
 import { addMissingResources } from './missing-resources.js';
 import { printedConfiguration } from '../../shared/ir/printed-configuration.js';
@@ -63,12 +63,7 @@ function print(value: object, output: string): string {
       isFallbackCertificate(part) ? 'generated at start' : part,
     ),
   );
-  switch (output) {
-    case 'json':
-      return `${JSON.stringify(plain, undefined, 2)}\n`;
-    case 'yaml':
-      return stringify(plain, { aliasDuplicateObjects: false });
-    default:
-      throw new OperatorError('ERR_USAGE', `output ${output} is not one of yaml, json`);
-  }
+  if (output === 'json') return `${JSON.stringify(plain, undefined, 2)}\n`;
+  if (output === 'yaml') return stringify(plain, { aliasDuplicateObjects: false });
+  throw usageError(`output ${output} is not one of yaml, json`);
 }

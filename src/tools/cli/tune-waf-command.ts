@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander';
 
-import { OperatorError } from '../../shared/util/errors.js';
+import { usageError } from '../../shared/util/errors.js';
 import { proposalYaml } from '../../operations/management/api/waf/proposal-yaml.js';
 import { DEFAULT_MIN_CLIENTS, proposePolicies } from '../../operations/management/api/waf/propose-policy.js';
 import type { TuningData } from '../../operations/management/api/waf/tuning-data.js';
@@ -28,17 +28,13 @@ export async function tuneWafCommand(
   options: TuneWafOptions & ManagementAccess,
 ): Promise<string> {
   if (!/^[1-9]\d{0,5}$/.test(options.minClients))
-    throw new OperatorError(
-      'ERR_USAGE',
-      `--min-clients: ${options.minClients} is not a number from 1 to 999999`,
-    );
+    throw usageError(`--min-clients: ${options.minClients} is not a number from 1 to 999999`);
   const path = `/trickster/waf-observations?since=${encodeURIComponent(options.since ?? '')}`;
   const all = proposePolicies(await queryManagement<TuningData>(options, path), Number(options.minClients));
   const proposals = all.filter(({ firewall }) => policy === undefined || firewall.policy === policy);
   if (proposals.length === 0) {
     const names = all.map(({ firewall }) => firewall.policy).join(', ');
-    throw new OperatorError(
-      'ERR_USAGE',
+    throw usageError(
       all.length === 0
         ? 'No firewall is in detect mode. Set mode: detect, and run this after a period of ordinary traffic.'
         : `${policy ?? ''} is not a firewall in detect mode. Choose from ${names}.`,

@@ -29,6 +29,7 @@ import {
 import type { HttpRoute } from '../../shared/ir/http.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import { backendNameOf } from '../../shared/ir/upstream.js';
+import { addCount, appendTo } from '../../shared/util/collections/collections.js';
 import { count } from '../../shared/util/text/format-text.js';
 import { withDefaultAge } from '../diff/apply-objects.js';
 import { acmeHints } from './acme-hints.js';
@@ -158,7 +159,7 @@ function verdict({ objects, problems }: FilesState, errors: number, warnings: nu
 
 /** Policies of other implementations that are not enforced. Those that restrict access show in the statuses of routes. */
 function inertPolicies({ files, objects, cluster }: FilesState): readonly FileProblem[] {
-  const targets = new Map<string, ReadonlySet<string>>();
+  const targets = new Map<string, string[]>();
   for (const [key, attachments] of foreignAttachments(cluster))
     for (const { policy } of attachments)
       if (
@@ -166,14 +167,11 @@ function inertPolicies({ files, objects, cluster }: FilesState): readonly FilePr
         policy.restriction === undefined &&
         !ignoresPolicy(objects.get(key)?.object, policy)
       )
-        targets.set(
-          describeForeignPolicy(policy),
-          new Set(targets.get(describeForeignPolicy(policy))).add(key),
-        );
+        appendTo(targets, describeForeignPolicy(policy), key);
   return [...files].flatMap(([file, { foreign }]) =>
     foreign.flatMap(({ line, policy, ...object }) => {
       const keys = (policy && targets.get(describeForeignPolicy(policy))) ?? [];
-      return [...keys].toSorted().map((target) => {
+      return [...new Set(keys)].sort().map((target) => {
         const message = `is not supported by trickster-gateway: ${describeObjectKey(target)} is served without it`;
         return { severity: 'warning' as const, file, line, object, path: '', message };
       });
@@ -287,8 +285,7 @@ const MAX_KINDS = 5;
 /** One line about everything that is not ours; empty when there is nothing. */
 function leftAlone({ files }: FilesState): string {
   const counts = new Map<string, number>();
-  for (const { foreign } of files.values())
-    for (const { kind } of foreign) counts.set(kind, (counts.get(kind) ?? 0) + 1);
+  for (const { foreign } of files.values()) for (const { kind } of foreign) addCount(counts, kind, 1);
   const others = counts.get(NO_OBJECT) ?? 0;
   counts.delete(NO_OBJECT);
   const kinds = [...counts].sort(([a, x], [b, y]) => y - x || a.localeCompare(b, 'en'));

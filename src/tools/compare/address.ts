@@ -2,7 +2,7 @@
 import { isIPv6 } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { OperatorError } from '../../shared/util/errors.js';
+import { OperatorError, usageError } from '../../shared/util/errors.js';
 import type { ProbeRequest } from './requests.js';
 import { type ProbeFailure, type ProbeResponse, sendRequest } from './send-request.js';
 
@@ -42,8 +42,7 @@ export class Address {
     if (https !== undefined) this.#ports.set('https:', Number(https));
     this.title = `The ${side} address ${text}`;
     if (host === undefined || [...this.#ports.values()].some((port) => port < 1 || port > 65_535))
-      throw new OperatorError(
-        'ERR_USAGE',
+      throw usageError(
         `${this.title} must be an IP address or a name, optionally with its HTTP and HTTPS ports, as in localhost:8080,8443`,
       );
     this.#host = host.replace(/^\[(.*)\]$/, '$1');

@@ -54,19 +54,26 @@ function replaceEnvoyBackend(
   { route, conversion }: RuleLocation,
 ): Fields | string {
   const { workspace } = conversion;
-  const own = route.metadata.namespace;
-  const given = { ...ref, namespace: ref.namespace ?? own };
-  if (!workspace.permits(route, given)) return 'needs a ReferenceGrant, and the input has none';
+  const routeNamespace = route.metadata.namespace;
+  const target = { ...ref, namespace: ref.namespace ?? routeNamespace };
+  if (!workspace.permits(route, target)) return 'needs a ReferenceGrant, and the input has none';
   // Only the requests for this backend fail if it has no equivalent.
-  const converted = convertBackend(given, new Conversion(workspace, conversion.target));
+  const converted = convertBackend(
+    target,
+    new Conversion(workspace, conversion.target.namespace, conversion.target.routeKind),
+  );
   if (!converted) return 'is not converted, or not in the input';
   const { group, kind, name, namespace, port } = converted;
-  if (kind !== 'Service' && namespace !== own)
+  if (kind !== 'Service' && namespace !== routeNamespace)
     return "becomes an XBackend, which must be in the route's namespace";
   if (converted.needsHttp2 === true && route.kind === 'HTTPRoute') {
     if (all.length > 1) return 'is converted with h2c only if it is the only one of its rule';
     conversion.addPolicy({ backends: { protocol: 'http2' } });
   }
-  workspace.grant(route, { group: GATEWAY_GROUP, kind: route.kind, namespace: own }, { namespace, name });
-  return { ...ref, group, kind, name, namespace: namespace === own ? undefined : namespace, port };
+  workspace.grant(
+    route,
+    { group: GATEWAY_GROUP, kind: route.kind, namespace: routeNamespace },
+    { namespace, name },
+  );
+  return { ...ref, group, kind, name, namespace: namespace === routeNamespace ? undefined : namespace, port };
 }

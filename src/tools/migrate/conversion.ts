@@ -86,16 +86,14 @@ export class Workspace {
   readonly sourceByRouteName = new Map<string, string>();
   /** The routes that a Middleware of an entry point closes. All objects are `Kind namespace/name`. */
   readonly closedByEntryPoints: { middleware: string; entryPoint: string; route: string }[] = [];
-  readonly cluster: ClusterSnapshot;
-  readonly settings: ConversionSettings;
-  readonly sources: readonly SourceObject[];
   readonly #sources: ReadonlyMap<string, SourceObject>;
   #takenNames = new Set<string>();
 
-  constructor(cluster: ClusterSnapshot, sources: readonly SourceObject[], settings: ConversionSettings) {
-    this.cluster = cluster;
-    this.settings = settings;
-    this.sources = sources;
+  constructor(
+    readonly cluster: ClusterSnapshot,
+    readonly sources: readonly SourceObject[],
+    readonly settings: ConversionSettings,
+  ) {
     this.#sources = new Map(
       sources.map((one) => [`${groupOfVersion(one.apiVersion)}/${describe(one)}`, one]),
     );
@@ -212,14 +210,14 @@ export class Conversion {
   readonly workspace: Workspace;
   readonly target: Target;
 
-  constructor(workspace: Workspace, target: Target) {
+  constructor(workspace: Workspace, namespace: string, routeKind = 'HTTPRoute') {
     this.workspace = workspace;
-    this.target = target;
+    this.target = { namespace, routeKind };
   }
 
   /** Returns a copy with the same policies and blockers, which can be closed without closing this conversion. */
   fork(moreBlockers: Iterable<KubernetesObject> = []): Conversion {
-    const copy = new Conversion(this.workspace, this.target);
+    const copy = new Conversion(this.workspace, this.target.namespace, this.target.routeKind);
     for (const policy of this.policies) copy.addPolicy(policy);
     for (const blocker of [...this.blockers, ...moreBlockers]) copy.blockers.add(blocker);
     return copy;

@@ -92,10 +92,7 @@ const MAX_FILTERS = 16;
 
 export function convertRule(rule: Rule, index: number, environment: RuleEnvironment): ConvertedRule {
   const { workspace, route, listener } = environment;
-  const conversion = new Conversion(workspace, {
-    namespace: route.metadata.namespace,
-    routeKind: route.kind,
-  });
+  const conversion = new Conversion(workspace, route.metadata.namespace, route.kind);
   const location = { route, conversion, path: `spec.rules[${index}]` };
   conversion.filters.push(...listener.conversion.filters);
   for (const blocker of listener.conversion.blockers) conversion.blockers.add(blocker);
@@ -119,13 +116,13 @@ export function convertRule(rule: Rule, index: number, environment: RuleEnvironm
 }
 
 /** Adds the Middlewares and filters of an HTTP or gRPC rule to its conversion, and completes the rule. */
-export function convertSteps(rule: Rule, location: RuleLocation, given: RuleSteps): ConvertedRule {
+export function convertSteps(rule: Rule, location: RuleLocation, ruleSteps: RuleSteps): ConvertedRule {
   const { conversion } = location;
-  const { listener, inherited } = given;
+  const { listener, inherited } = ruleSteps;
   const ofPolicies = conversion.filters.splice(0);
   const ofListener = listener.conversion.filters;
   const first = [...ofListener, ...inEnvoyOrder([...inherited, ...conversion.steps.splice(0)])];
-  const context = applyFilters(rule, location, given);
+  const context = applyFilters(rule, location, ruleSteps);
   const controls = [...inherited, ...conversion.policies];
   checkClientAddress(controls, conversion, listener);
   checkOrder(ofPolicies, controls, context, location);
@@ -138,7 +135,7 @@ export function convertSteps(rule: Rule, location: RuleLocation, given: RuleStep
     listener,
   );
   const { snippets, policies, blockers } = conversion;
-  const settings = { ...given.settings, ...timeoutsOf(rule, conversion, given) };
+  const settings = { ...ruleSteps.settings, ...timeoutsOf(rule, conversion, ruleSteps) };
   const finished = finishRule(rule, settings, filters, location);
   return {
     rule: finished,
@@ -242,10 +239,10 @@ function finishRule(
 }
 
 /** A rule can have one CORS filter. As in Envoy Gateway, its own replaces that of a policy. */
-function joinFilters(ofPolicies: readonly Fields[], own: readonly Fields[]): readonly Fields[] {
-  const cors = [...own, ...ofPolicies].find(({ type }) => type === 'CORS');
+function joinFilters(ofPolicies: readonly Fields[], ofRule: readonly Fields[]): readonly Fields[] {
+  const cors = [...ofRule, ...ofPolicies].find(({ type }) => type === 'CORS');
   return joinModifiers(
-    [...ofPolicies, ...own].filter((filter) => filter['type'] !== 'CORS' || filter === cors),
+    [...ofPolicies, ...ofRule].filter((filter) => filter['type'] !== 'CORS' || filter === cors),
   );
 }
 

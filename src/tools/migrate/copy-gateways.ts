@@ -40,10 +40,7 @@ export function copyGateways(
   installations: readonly Installation[],
 ): readonly ConvertedListener[] {
   const converted = attachments.listeners.map((owned): ConvertedListener => {
-    const conversion = new Conversion(workspace, {
-      namespace: owned.gateway.metadata.namespace,
-      routeKind: 'HTTPRoute',
-    });
+    const conversion = new Conversion(workspace, owned.gateway.metadata.namespace);
     const [policy] = attachments.sourcesOf('ClientTrafficPolicy', attachments.ofListener(owned));
     const settings = policy
       ? SpecReader.read(withoutTargets(policy), conversion, (spec) =>
@@ -56,10 +53,10 @@ export function copyGateways(
   });
   for (const [gateway, listeners] of Map.groupBy(converted, (one) => one.gateway)) {
     copyGateway(workspace, gateway, listeners);
-    for (const [owner, own] of Map.groupBy(listeners, (one) => one.owner))
+    for (const [owner, members] of Map.groupBy(listeners, (one) => one.owner))
       if (owner.kind === 'ListenerSet') {
         const parentRef = { ...owner.spec.parentRef, name: copyName(gateway) };
-        workspace.add({ ...headOf(owner), spec: { parentRef, listeners: own.map(copyListener) } });
+        workspace.add({ ...headOf(owner), spec: { parentRef, listeners: members.map(copyListener) } });
       }
   }
   return converted;
@@ -126,13 +123,13 @@ function clientValidations(
   listeners: readonly ConvertedListener[],
 ): readonly Fields[] | undefined {
   const secure = listeners.filter(({ listener }) => listener.protocol === 'HTTPS');
-  const validations = [...Map.groupBy(secure, ({ listener }) => listener.port)].flatMap(([port, own]) => {
-    const caCertificateRefs = own[0]?.clientAuthorities;
+  const validations = [...Map.groupBy(secure, ({ listener }) => listener.port)].flatMap(([port, members]) => {
+    const caCertificateRefs = members[0]?.clientAuthorities;
     const isUniform =
-      new Set(own.map(({ clientAuthorities }) => JSON.stringify(clientAuthorities))).size === 1;
+      new Set(members.map(({ clientAuthorities }) => JSON.stringify(clientAuthorities))).size === 1;
     if (isUniform && !gateway.spec.tls?.frontend)
       return caCertificateRefs ? [{ port, tls: { validation: { caCertificateRefs } } }] : [];
-    for (const { clientAuthorities, conversion, policy } of own)
+    for (const { clientAuthorities, conversion, policy } of members)
       if (clientAuthorities && policy)
         conversion.close(
           policy,
@@ -148,10 +145,10 @@ function clientValidations(
  * be public where the original was not. It then keeps a `parametersRef`, with which it is not served.
  */
 function infrastructureOf(workspace: Workspace, gateway: Gateway): Fields | undefined {
-  const { annotations: given = {}, labels } = gateway.spec.infrastructure ?? {};
+  const { annotations: explicit = {}, labels } = gateway.spec.infrastructure ?? {};
   const { namespace } = gateway.metadata;
   const refs = parametersOf(workspace, gateway);
-  const conversion = new Conversion(workspace, { namespace, routeKind: 'HTTPRoute' });
+  const conversion = new Conversion(workspace, namespace);
   const inherited = refs.flatMap((ref) => {
     const proxy = workspace.find(ENVOY_GROUP, ref.kind, ref.namespace ?? namespace, ref.name);
     if (proxy) return SpecReader.read(proxy, conversion, serviceAnnotations);
@@ -159,7 +156,7 @@ function infrastructureOf(workspace: Workspace, gateway: Gateway): Fields | unde
     conversion.close(gateway, what);
     return [];
   });
-  const kept = copiedAnnotations(workspace, gateway, [...inherited, ...Object.entries(given)]);
+  const kept = copiedAnnotations(workspace, gateway, [...inherited, ...Object.entries(explicit)]);
   const blocker = conversion.blockers.size > 0 ? refs.at(-1) : undefined;
   if (blocker)
     workspace.reportClosed(

@@ -89,7 +89,7 @@ export function convertForeignIngresses(
       kind,
       metadata: { name: metadata.name, namespace: metadata.namespace ?? '' },
     });
-  const known = new Set(workspace.objects.keys());
+  const existing = new Set(workspace.objects.keys());
   const drafts = [...Map.groupBy(migration.served, ({ className }) => className)].flatMap(
     ([className, members]) => {
       const source = sourceOfClass(members, cluster, settings.controllerName);
@@ -112,7 +112,7 @@ export function convertForeignIngresses(
     for (const route of served.routes)
       replaced.set(route, ignoringGuards(replaced.get(route) ?? route, guards));
   const added = [...workspace.objects].flatMap(([name, object]) =>
-    known.has(name) ? [] : [{ ...object, spec: compact(object)['spec'] }],
+    existing.has(name) ? [] : [{ ...object, spec: compact(object)['spec'] }],
   );
   const findings = new Map(drafts.map((draft) => [draft.served, draft.findings]));
   return {
@@ -162,10 +162,7 @@ function environmentOf(
       gateway,
       owner: gateway,
       listener,
-      conversion: new Conversion(workspace, {
-        namespace: gateway.metadata.namespace,
-        routeKind: 'HTTPRoute',
-      }),
+      conversion: new Conversion(workspace, gateway.metadata.namespace),
       policy: undefined,
       implementation: source === TRAEFIK ? 'Traefik' : undefined,
     },
@@ -193,9 +190,9 @@ function draftOf(served: MigratedIngress, source: IngressSource, environment: En
   const routes = served.routes.map((printed): DraftRoute => {
     const route = onEntryPoints(routeOf(printed), router, findings);
     const convert = (rule: HttpRouteRule, index: number): ConvertedRule => {
-      const own = { ...route, spec: { ...route.spec, rules: [rule] } };
+      const singleRule = { ...route, spec: { ...route.spec, rules: [rule] } };
       const converted = router
-        ? convertRule(rule, index, { ...environment, route: own, middlewares: router.middlewares })
+        ? convertRule(rule, index, { ...environment, route: singleRule, middlewares: router.middlewares })
         : { rule, policies: [], guards: [], isClosed: false };
       if (!isClosed && route.spec.parentRefs?.length !== 0) return converted;
       const hasGuard = assessed.some(

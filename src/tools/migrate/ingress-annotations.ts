@@ -133,7 +133,7 @@ export function assessAnnotations(
   const isInClass = classNameOf(ingress) !== undefined || isDefaultClass(IngressClass.get(className));
   const source = ofClass === 'nginx' && !isInClass ? 'likely-nginx' : ofClass;
   const ignored = ignoredPoliciesOf(ingress);
-  const own = unappliedAnnotations(ingress, supportsNginx).filter(
+  const unapplied = unappliedAnnotations(ingress, supportsNginx).filter(
     ([key]) => !READ.test(key) && !converted.has(key) && !isOfUnrelatedTool(key),
   );
   // A Service of ingress-nginx may be shared with the controller that its annotations are for.
@@ -147,7 +147,7 @@ export function assessAnnotations(
       .map((finding) => ({ ...finding, what: `${finding.what} of Service ${name}`, hasNoEvent: true })),
   );
   return [
-    ...own.flatMap(([key, value]) =>
+    ...unapplied.flatMap(([key, value]) =>
       assess(key, value, source, served).map((finding) => ({
         ...finding,
         hasNoEvent: !hasEvent(key, value, supportsNginx),

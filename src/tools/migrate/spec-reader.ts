@@ -8,6 +8,7 @@ import { isRecord } from '../../shared/util/is-record.js';
 import {
   compact,
   type Conversion,
+  describe,
   type Fields,
   policyProblemOf,
   problemOf,
@@ -39,7 +40,7 @@ export class SpecReader {
     path = 'spec',
   ): T {
     const spec = new SpecReader(source, conversion, source.spec, path);
-    conversion.workspace.used.add(`${source.kind} ${source.metadata.namespace}/${source.metadata.name}`);
+    conversion.workspace.used.add(describe(source));
     const result = convert(spec);
     spec.#reportUnread();
     return result;

@@ -4,7 +4,7 @@
  * steps are rewritten to the same effect, or the rule is closed.
  */
 
-import { isRecord, recordsOf } from '../../shared/util/is-record.js';
+import { isRecord, recordOf, recordsOf } from '../../shared/util/is-record.js';
 import { type Fields, joinPolicies, nonEmpty, policyProblemOf } from './conversion.js';
 import { editsOf, type HeaderEdit, withoutHeader } from './rule-filters.js';
 
@@ -109,10 +109,10 @@ class OrderKeeper implements OrderedSteps {
   }
 
   #sendsToService({ operation, name, value }: HeaderEdit, guard: Fields): boolean {
-    const authentication = recordAt(this.#current(guard), 'authentication');
+    const authentication = recordOf(this.#current(guard)['authentication']);
     const { service } = authentication;
     if (!isRecord(service) || operation === 'add' || this.#shared.includes(guard)) return false;
-    const setHeaders = { ...recordAt(service, 'setHeaders'), [name.toLowerCase()]: value };
+    const setHeaders = { ...recordOf(service['setHeaders']), [name.toLowerCase()]: value };
     const changed = { authentication: { ...authentication, service: { ...service, setHeaders } } };
     if (name.toLowerCase() === 'host' || policyProblemOf(changed) !== undefined) return false;
     this.replaced.set(guard, changed);
@@ -121,7 +121,7 @@ class OrderKeeper implements OrderedSteps {
 
   #checkPath(later: Fields): void {
     if (later['redirect'] === 'scheme') this.#differs('redirects to the path that the client sent');
-    else if ('redirect' in later || 'service' in recordAt(later, 'authentication'))
+    else if ('redirect' in later || 'service' in recordOf(later['authentication']))
       this.#close(`rewrites the path before ${titleOf(later)}, which would see the client's path`);
   }
 
@@ -145,7 +145,7 @@ class OrderKeeper implements OrderedSteps {
     const written = headersWrittenBy(login).map((name) => `header:${name}`);
     const keys = limits.flatMap((limit) => textsOf(limit['keys'])).map((key) => key.toLowerCase());
     if (keys.some((key) => key.startsWith('claim:') || written.includes(key))) return;
-    const hasTokens = ['jwt', 'oidc'].some((method) => method in recordAt(login, 'authentication'));
+    const hasTokens = ['jwt', 'oidc'].some((method) => method in recordOf(login['authentication']));
     const rateLimits = limits.map((limit) => ({ ...limit, keys: [...textsOf(limit['keys']), 'claim:iss'] }));
     if (hasTokens && !this.#shared.includes(step) && policyProblemOf({ rateLimits }) === undefined)
       this.replaced.set(step, { rateLimits });
@@ -178,7 +178,7 @@ function authenticates(step: Fields): boolean {
 }
 
 function changesPath(step: Fields): boolean {
-  return recordAt(step, 'urlRewrite')['path'] !== undefined;
+  return recordOf(step['urlRewrite'])['path'] !== undefined;
 }
 
 function titleOf(step: Fields): string {
@@ -186,7 +186,7 @@ function titleOf(step: Fields): string {
 }
 
 function requestEditsOf(step: Fields): readonly HeaderEdit[] {
-  const { hostname } = recordAt(step, 'urlRewrite');
+  const { hostname } = recordOf(step['urlRewrite']);
   return typeof hostname === 'string'
     ? [{ operation: 'set', name: 'Host', value: hostname }]
     : editsOf(step['requestHeaderModifier']);
@@ -194,7 +194,7 @@ function requestEditsOf(step: Fields): readonly HeaderEdit[] {
 
 /** In lower case. */
 function headersReadBy(step: Fields): readonly string[] {
-  const { apiKey, basic, jwt, oidc, service } = recordAt(step, 'authentication');
+  const { apiKey, basic, jwt, oidc, service } = recordOf(step['authentication']);
   const headersIn = (keys: readonly string[]): readonly string[] =>
     keys.flatMap((key) => {
       if (key.startsWith('cookie:')) return 'cookie';
@@ -202,7 +202,7 @@ function headersReadBy(step: Fields): readonly string[] {
     });
   return [
     ...('redirect' in step ? ['host', 'x-forwarded-proto'] : []),
-    ...(recordAt(step, 'ipACL')['source'] === 'client_ip' ? ['x-forwarded-for'] : []),
+    ...(recordOf(step['ipACL'])['source'] === 'client_ip' ? ['x-forwarded-for'] : []),
     ...recordsOf(step['denyHeaders']).map(({ name }) => String(name)),
     ...recordsOf(step['rateLimits']).flatMap(({ keys }) => headersIn(textsOf(keys))),
     ...(basic === undefined ? [] : ['authorization']),
@@ -216,31 +216,26 @@ function headersReadBy(step: Fields): readonly string[] {
 
 /** In lower case. */
 function headersWrittenBy(step: Fields): readonly string[] {
-  const external = recordAt(step, 'externalAuth');
+  const external = recordOf(step['externalAuth']);
   if ('grpc' in external) return [EVERY_HEADER];
-  const methods = recordAt(step, 'authentication');
+  const methods = recordOf(step['authentication']);
   const changesCredentials =
-    recordAt(methods, 'oidc')['forwardAccessToken'] === true ||
-    recordAt(methods, 'basic')['forwardCredentials'] === false;
+    recordOf(methods['oidc'])['forwardAccessToken'] === true ||
+    recordOf(methods['basic'])['forwardCredentials'] === false;
   return [
-    ...textsOf(recordAt(external, 'http')['allowedResponseHeaders']),
+    ...textsOf(recordOf(external['http'])['allowedResponseHeaders']),
     ...recordsOf(Object.values(methods)).flatMap((method) => [
       // The user header of a service is one of its response.
       ...textsOf('path' in method || 'url' in method ? method['responseHeaders'] : [method['userHeader']]),
-      ...textsOf(Object.values(recordAt(method, 'claimHeaders'))),
+      ...textsOf(Object.values(recordOf(method['claimHeaders']))),
     ]),
     ...(changesCredentials ? ['authorization'] : []),
-    ...(recordAt(methods, 'apiKey')['forwardCredentials'] === false ? headersReadBy(step) : []),
+    ...(recordOf(methods['apiKey'])['forwardCredentials'] === false ? headersReadBy(step) : []),
   ].map((name) => name.toLowerCase());
 }
 
 function includesHeader(names: readonly string[], name: string): boolean {
   return names.includes(name) || names.includes(EVERY_HEADER);
-}
-
-function recordAt(fields: Fields, key: string): Fields {
-  const value = fields[key];
-  return isRecord(value) ? value : {};
 }
 
 function textsOf(value: unknown): readonly string[] {

@@ -125,7 +125,8 @@ function attach(
   if (selected.length === 0) return routeConditions.noMatchingParent(describeMiss(parentRef));
 
   const allows = (listener: ListenerNode): boolean =>
-    listener.supportedKinds.includes(route.kind) && allowsNamespace(listener, route.namespace, scope);
+    listener.supportedKinds.includes(route.kind) &&
+    allowsNamespace(listener.namespaces, listener.owner.namespace, route.namespace, scope);
   const attached = listenersFor(route.hostnames, selected).flatMap((listener) => {
     const hostnames = allows(listener) ? commonHostnames(listener.hostname, route.hostnames) : [];
     const wildcard = broaderHostname(listener.hostname, route.hostnames);
@@ -159,23 +160,6 @@ function broaderHostname(
   const written = new Set(routeHostnames.map(normalizeHostname));
   const nearest = hostnameChain(listenerHostname).find((hostname) => written.has(hostname));
   return nearest === listenerHostname ? undefined : nearest;
-}
-
-function allowsNamespace({ namespaces, owner }: ListenerNode, namespace: string, { lookup }: Scope): boolean {
-  switch (namespaces.from) {
-    case 'All':
-      return true;
-    case 'Same':
-      return namespace === owner.namespace;
-    case 'Selector': {
-      const labels = lookup.find('namespaces', namespace)?.metadata.labels;
-      return (
-        namespaces.selector !== undefined && labels !== undefined && selects(namespaces.selector, labels)
-      );
-    }
-    default:
-      return false;
-  }
 }
 
 function describeMiss({ kind, name, sectionName, port }: ParentRef): string {
@@ -225,4 +209,16 @@ function indexPositions(listeners: readonly ListenerNode[]): ReadonlyMap<string,
   const index = new Map<string, number[]>();
   for (const [location, { hostname }] of listeners.entries()) appendTo(index, hostname, location);
   return index;
+}
+
+/** Evaluates `allowedRoutes.namespaces` or `allowedListeners.namespaces` of a parent in `parentNamespace`. */
+export function allowsNamespace(
+  { from, selector }: ListenerNode['namespaces'],
+  parentNamespace: string,
+  namespace: string,
+  { lookup }: Scope,
+): boolean {
+  if (from !== 'Selector') return from === 'All' || (from === 'Same' && namespace === parentNamespace);
+  const labels = lookup.find('namespaces', namespace)?.metadata.labels;
+  return selector !== undefined && labels !== undefined && selects(selector, labels);
 }

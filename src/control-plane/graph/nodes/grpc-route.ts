@@ -4,8 +4,7 @@ import type { Scope } from '../context.js';
 import type { RuleNode, RulesVerdict } from './http-rule.js';
 import { evaluateRules, resolveBackends, resolveFilters } from './rule.js';
 import type { Checked } from '../checks/checked.js';
-import { checkGrpcRoute } from '../checks/grpc-route.js';
-import type { RuleFaults } from '../checks/rule-faults.js';
+import { checkGrpcRoute, type RuleFaults } from '../checks/route-rules.js';
 import { findPatternOverflow } from './pattern-faults.js';
 
 export type GrpcRuleNode = RuleNode<GrpcRouteMatch, NoOptions>;

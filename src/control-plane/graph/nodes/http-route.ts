@@ -17,8 +17,7 @@ import type { Scope } from '../context.js';
 import type { RuleNode, RulesVerdict } from './http-rule.js';
 import { evaluateRules, resolveBackends, resolveFilters } from './rule.js';
 import type { Checked } from '../checks/checked.js';
-import { checkHttpRoute } from '../checks/http-route.js';
-import type { RuleFaults } from '../checks/rule-faults.js';
+import { checkHttpRoute, type RuleFaults } from '../checks/route-rules.js';
 import { findPatternOverflow } from './pattern-faults.js';
 
 export type HttpRuleNode = RuleNode<HttpRouteMatch, HttpRuleOptions>;

@@ -3,8 +3,8 @@ import type { ListenerSet } from '../../apis/gateway/listener-set.js';
 import { GATEWAY_GROUP } from '../../apis/groups.js';
 import type { WithOwnHandshakes, WithWildcardKinds } from '../../apis/ingress/implied-names.js';
 import type { Scope } from '../context.js';
+import { allowsNamespace } from './attachment.js';
 import type { GatewayNode } from './gateway-node.js';
-import { selects } from '../references/label-selector.js';
 import { type GatewayScope, toListenerNodes } from './listener.js';
 import type { ListenerNode, ListenerOwner, ListenerSetNode } from './listener-node.js';
 import { objectRefOf } from '../../apis/object-ref.js';
@@ -39,7 +39,12 @@ export function toListenerSetNode(
     ref: objectRefOf('ListenerSet', listenerSet),
     generation: metadata.generation ?? 0,
     gateway: parent.node.id,
-    allowed: isAllowed(metadata.namespace, parent, scope),
+    allowed: allowsNamespace(
+      parent.node.allowedListeners,
+      parent.gateway.metadata.namespace,
+      metadata.namespace,
+      scope,
+    ),
     listeners: toListenerNodes(listenerSet.check ?? checkListeners(listenerSet), owner, inner).map(
       (listener) => asListenerOfIngresses(listener, listenerSet),
     ),
@@ -55,24 +60,4 @@ function asListenerOfIngresses(
   const wildcardKind = wildcardKinds?.[listener.hostname];
   const ingress = ownHandshakes.includes(listener.hostname) ? 'own-handshake' : 'any-handshake';
   return { ...listener, ingress, ...(wildcardKind && { wildcardKind }) };
-}
-
-function isAllowed(
-  namespace: string,
-  { node, gateway }: { readonly node: GatewayNode; readonly gateway: Gateway },
-  { lookup }: Scope,
-): boolean {
-  const { from, selector } = node.allowedListeners;
-  switch (from) {
-    case 'All':
-      return true;
-    case 'Same':
-      return namespace === gateway.metadata.namespace;
-    case 'Selector': {
-      const labels = lookup.find('namespaces', namespace)?.metadata.labels;
-      return selector !== undefined && labels !== undefined && selects(selector, labels);
-    }
-    default:
-      return false;
-  }
 }

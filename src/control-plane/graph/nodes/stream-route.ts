@@ -1,7 +1,7 @@
 import type { TcpRoute, TlsRoute, UdpRoute } from '../../apis/gateway/stream-route.js';
 import type { WithProxyHeader } from '../../apis/ingress/implied-names.js';
 import type { Checked } from '../checks/checked.js';
-import { checkStreamRoute, type RuleFaults } from '../checks/rule-faults.js';
+import { checkStreamRoute, type RuleFaults } from '../checks/route-rules.js';
 import type { Scope } from '../context.js';
 import type { BackendNode, RulesVerdict } from './http-rule.js';
 import { evaluateRules, resolveBackends } from './rule.js';

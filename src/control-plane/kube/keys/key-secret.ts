@@ -95,7 +95,7 @@ class KeySecret {
   async #ensure(): Promise<readonly DatedKey[]> {
     const { client, clock, namespace, name } = this.#options;
     const path = objectPath(SECRETS, { namespace, name });
-    const secret = await this.#read(path);
+    const secret = await unlessNotFound(this.#options.client.get(path, this.#stop));
     const keys = keysOf(secret);
     const newest = keys[0]?.[0];
     const now = clock.now();
@@ -107,10 +107,6 @@ class KeySecret {
       ? await client.replace(path, body, this.#stop)
       : await client.create(collectionPath(SECRETS, namespace), body, this.#stop);
     return keysOf(written);
-  }
-
-  async #read(path: string): Promise<unknown> {
-    return await unlessNotFound(this.#options.client.get(path, this.#stop));
   }
 }
 

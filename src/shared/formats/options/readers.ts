@@ -107,3 +107,18 @@ function orProblem<T>(value: T | undefined, problem: string): Reading<T> {
 function plainText(given: unknown): string {
   return typeof given === 'string' || typeof given === 'number' ? String(given).trim() : '';
 }
+
+/** Returns a reader of the texts that match `pattern`. */
+export function textMatching(pattern: RegExp, problem: string): Reader<string> {
+  return (input) => (typeof input === 'string' && pattern.test(input) ? { value: input } : { problem });
+}
+
+/** Adds a minimum to a reader. `leastText` is that minimum as a user would write it. */
+export function atLeast(read: Reader<number>, least: number, leastText: string): Reader<number> {
+  return (input) => {
+    const reading = read(input);
+    return 'value' in reading && reading.value < least
+      ? { problem: `must be at least ${leastText}` }
+      : reading;
+  };
+}

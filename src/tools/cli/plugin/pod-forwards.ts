@@ -1,5 +1,5 @@
 import { listAt, numberAt, textAt } from '../../../control-plane/kube/client/json.js';
-import { messageOf, OperatorError } from '../../../shared/util/errors.js';
+import { messageOf, OperatorError, usageError } from '../../../shared/util/errors.js';
 import { compareVersions, productVersion } from '../../../shared/util/version.js';
 import { ManagementRefusal, queryManagement } from '../query-management.js';
 import type { Kubectl } from './kubectl.js';
@@ -90,8 +90,7 @@ export class PodForwards implements Replicas {
       (pod) => !hasEnded(pod) && (only === undefined || nameOf(pod) === only),
     );
     if (pods.length > MAX_PODS)
-      throw new OperatorError(
-        'ERR_USAGE',
+      throw usageError(
         `${pods.length} pods match, and the limit is ${MAX_PODS}. Select fewer with --selector or --pod.`,
       );
     const names = new Set(pods.map(nameOf));

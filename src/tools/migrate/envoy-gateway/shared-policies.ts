@@ -43,8 +43,8 @@ export function convertSharedPolicies(
   for (const source of applied) {
     const targets = targetsOf(source, attachments);
     if (targets === 'routes') continue;
-    const target = { namespace: source.metadata.namespace, routeKind: 'HTTPRoute' };
-    const trial = new Conversion(workspace.trial(), target);
+    const { namespace } = source.metadata;
+    const trial = new Conversion(workspace.trial(), namespace);
     convertPolicy(withoutTargets(source), trial);
     if (!targets || needsRules(trial, targets.targetRefs) || replaced.has(source)) {
       workspace.report(
@@ -53,7 +53,7 @@ export function convertSharedPolicies(
       );
       continue;
     }
-    const conversion = new Conversion(workspace, target);
+    const conversion = new Conversion(workspace, namespace);
     convertPolicy(withoutTargets(source), conversion);
     if (conversion.requestTimeout !== undefined)
       workspace.report(
@@ -61,7 +61,7 @@ export function convertSharedPolicies(
         'spec.timeout.http.requestTimeout is set on each rule, and does not cover routes added later',
       );
     for (const spec of joinPolicies(conversion.policies))
-      workspace.addPolicy(target.namespace, copyName(source), { ...targets, ...spec });
+      workspace.addPolicy(namespace, copyName(source), { ...targets, ...spec });
     shared.set(source, conversion);
   }
   return shared;

@@ -3,16 +3,15 @@
 import { controllerOfClass, TRAEFIK } from '../../../control-plane/apis/ingress/foreign-annotations.js';
 import { defaultClassOf } from '../../../control-plane/apis/ingress/ingress-class.js';
 import { isRecord, recordsOf } from '../../../shared/util/is-record.js';
-import type { Fields, SourceObject, Workspace } from '../conversion.js';
+import { type Fields, type SourceObject, valueAt, type Workspace } from '../conversion.js';
 import { implementationOf } from '../source-gateway.js';
 
 export function dependentIssuers(workspace: Workspace): readonly SourceObject[] {
-  return workspace.settings.related.filter((issuer) => {
-    const { acme } = issuer.spec;
-    return recordsOf(isRecord(acme) && acme['solvers']).some(
+  return workspace.settings.related.filter((issuer) =>
+    recordsOf(valueAt(issuer.spec, ['acme', 'solvers'])).some(
       ({ http01 }) => isRecord(http01) && usesTraefik(http01, issuer, workspace),
-    );
-  });
+    ),
+  );
 }
 
 export function reportIssuers(workspace: Workspace): void {

@@ -22,16 +22,13 @@ const ERROR_STATUSES = Array.from({ length: 200 }, (_, index) => 400 + index);
 const SECOND_MS = 1000;
 const SERVICE_HOST = /^([a-z0-9-]+)\.([a-z0-9-]+)(\.svc(?:\.cluster\.local)?\.?)?$/;
 
-const ACCESS_CONTROLS: Readonly<Record<string, Converter>> = {
+const CONVERTERS: Readonly<Record<string, Converter>> = {
   ipAllowList: convertAllowList,
   ipWhiteList: convertAllowList,
   basicAuth: convertBasicAuth,
   forwardAuth: convertForwardAuth,
   rateLimit: convertRateLimit,
   inFlightReq: convertInFlight,
-};
-
-const OTHERS: Readonly<Record<string, Converter>> = {
   headers: convertHeaders,
   redirectScheme: convertRedirectScheme,
   redirectRegex: convertRedirectRegex,
@@ -53,7 +50,7 @@ export function convertMiddleware(spec: SpecReader, rule: RuleContext, depth = 0
   if (spec.has('plugin'))
     spec.reject('plugin', 'is not converted: replace it with forwardAuth, or with a TricksterFilter');
   convertErrors(spec, rule);
-  for (const [key, convert] of Object.entries({ ...ACCESS_CONTROLS, ...OTHERS })) {
+  for (const [key, convert] of Object.entries(CONVERTERS)) {
     const reader = spec.child(key);
     if (reader) convert(reader, rule);
   }

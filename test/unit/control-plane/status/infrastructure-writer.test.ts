@@ -6,7 +6,7 @@ import {
   serviceNameOf,
 } from '../../../../src/control-plane/graph/addresses/address-services.js';
 import { refusal } from '../../../../src/control-plane/kube/client/kube-api-error.js';
-import { overlayServiceProblems } from '../../../../src/control-plane/status/overlay-service-problems.js';
+import { overlayServiceProblems } from '../../../../src/control-plane/status/overlay-problems.js';
 import type { Translation } from '../../../../src/control-plane/translation/translation.js';
 import * as k8s from '../../../support/manifests.js';
 import { ServiceCluster } from '../../../support/status/service-cluster.js';

@@ -34,7 +34,7 @@ export function convertTermination(
   workspace: Workspace,
 ): Termination {
   const { namespace, name } = gateway.metadata;
-  const conversion = new Conversion(workspace, { namespace, routeKind: 'HTTPRoute' });
+  const conversion = new Conversion(workspace, namespace);
   for (const option of defaultsOf('TLSOption', workspace))
     SpecReader.read(option, conversion, checkTlsOption);
   if (workspace.settings.forbidden.some((resource) => resource.startsWith('tlsoptions.')))
@@ -114,10 +114,7 @@ function secretsOfGateways(workspace: Workspace): readonly string[] {
 }
 
 function secretsOf(store: SpecReader): readonly string[] {
-  return [store.restricts(false).section('defaultCertificate'), ...store.children('certificates')].flatMap(
-    (one) => {
-      const name = one.text('secretName');
-      return name === undefined ? [] : `${store.source.metadata.namespace}/${name}`;
-    },
-  );
+  const entries = [store.restricts(false).section('defaultCertificate'), ...store.children('certificates')];
+  const names = entries.flatMap((one) => one.text('secretName') ?? []);
+  return names.map((name) => `${store.source.metadata.namespace}/${name}`);
 }

@@ -120,6 +120,6 @@ export function redirectRouter(
       ...(port !== USUAL_PORTS.get(scheme === 'http' ? 'web' : 'websecure') && { port }),
       statusCode: method === 'GET' ? ofGet : ofOthers,
     }),
-    conversion: new Conversion(workspace, { namespace: source.metadata.namespace, routeKind: 'HTTPRoute' }),
+    conversion: new Conversion(workspace, source.metadata.namespace),
   };
 }

@@ -216,12 +216,10 @@ export class GatewayBuilder {
       implementation: 'Traefik',
     });
     for (const router of routers) this.#handled.add(router);
+    const parent = { ...this.#gateway.metadata, sectionName: listener.name };
     for (const rule of rules) {
       const listenerSet = tls && this.#terminate().listenerSetFor(rule.hostname, port);
-      this.#rules.push({
-        ...rule,
-        parent: listenerSet ?? { ...this.#gateway.metadata, sectionName: listener.name },
-      });
+      this.#rules.push({ ...rule, parent: listenerSet ?? parent });
     }
   }
 
@@ -237,8 +235,7 @@ export class GatewayBuilder {
     return this.#input.others
       .filter((one) => one.source.kind === 'HTTPRoute' || isOn(one, entryPoint))
       .map(({ source, guards, ...match }) => {
-        const { namespace } = source.metadata;
-        const conversion = new Conversion(this.#workspace, { namespace, routeKind: 'HTTPRoute' });
+        const conversion = new Conversion(this.#workspace, source.metadata.namespace);
         if (guards.length > 0) conversion.blockers.add(source);
         const foreign = guards.length > 0 ? 'restricted' : 'open';
         return { ...match, ...WITHOUT_BACKENDS, path: 'spec', source, conversion, foreign };
@@ -273,9 +270,8 @@ export class GatewayBuilder {
       router,
       ...this.#entryPoints.filter((one) => isOn(router, one)).map((one) => withTlsOf(router, one)),
     ]);
-    const ingresses = [...this.#input.sources, ...this.#input.others.map(({ source }) => source)].filter(
-      isIngress,
-    );
+    const { sources, others } = this.#input;
+    const ingresses = [...sources, ...others.map(({ source }) => source)].filter(isIngress);
     return (this.#termination = convertTermination(routers, ingresses, this.#gateway, this.#workspace));
   }
 

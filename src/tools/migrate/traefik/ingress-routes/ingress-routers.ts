@@ -24,7 +24,7 @@ export function readIngress(source: SourceObject, workspace: Workspace, traefik?
   const { namespace } = source.metadata;
   const ingress = workspace.cluster.Ingress.get(keyOf(source));
   if (!ingress) return [];
-  const common = new Conversion(workspace, { namespace, routeKind: 'HTTPRoute' });
+  const common = new Conversion(workspace, namespace);
   const reading = { serviceKeys: OF_SERVICE, isClassless: isClassless(source) };
   const annotations = takeAnnotations(ingress, CONVERTED, reading, common);
   const readRouter = (spec: SpecReader) => [readHead(spec, traefik), readMiddlewares(spec, traefik)] as const;

@@ -83,16 +83,14 @@ export function readRouters(
 ): readonly Router[] {
   const { kind, spec } = source;
   const streamKind = spec['tls'] ? 'TLSRoute' : kind === 'IngressRouteTCP' ? 'TCPRoute' : 'UDPRoute';
-  const target = {
-    namespace: source.metadata.namespace,
-    routeKind: kind === 'IngressRoute' ? 'HTTPRoute' : streamKind,
-  };
+  const { namespace } = source.metadata;
+  const routeKind = kind === 'IngressRoute' ? 'HTTPRoute' : streamKind;
   const routes = recordsOf(source.spec['routes']);
   if (routes.some(isInternal)) workspace.report(source, LEFT_OUT);
   else if (routes.length === 0) workspace.report(source, 'spec has no routes');
   // The problems of an internal route need no fix, so they go to a workspace that is discarded.
-  const trial = new Conversion(routes.some(isInternal) ? workspace.trial() : workspace, target);
-  const common = servesOnlyTraefik(source) ? trial : new Conversion(workspace, target);
+  const trial = new Conversion(routes.some(isInternal) ? workspace.trial() : workspace, namespace, routeKind);
+  const common = servesOnlyTraefik(source) ? trial : new Conversion(workspace, namespace, routeKind);
   const head = SpecReader.read(source, common, (reader) => readHead(reader, traefik));
   if (!head) return [];
   if (isOfOldGroup(source)) checkOldGroup(source, common);

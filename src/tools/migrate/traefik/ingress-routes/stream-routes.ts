@@ -93,11 +93,12 @@ export function addStreamRoute(
     workspace.addPolicy(namespace, `${name}-${sectionName}`, { targetRefs, ...spec });
     workspace.report(gateway, NODE_ADDRESSES);
   }
+  const kind = target.routeKind;
   workspace.add({
     apiVersion: `${GATEWAY_GROUP}/v1`,
-    kind: target.routeKind,
+    kind,
     metadata: {
-      name: workspace.freeName(target.routeKind, target.namespace, copyName(source)),
+      name: workspace.freeName(kind, target.namespace, copyName(source)),
       namespace: target.namespace,
     },
     spec: {

@@ -46,8 +46,7 @@ export function convertEntryPoint(
   entryPoint: TraefikEntryPoint | undefined,
   workspace: Workspace,
 ): { readonly conversion: Conversion; readonly middlewares: readonly SourceObject[] } {
-  const namespace = workspace.settings.gatewayNamespace;
-  const conversion = new Conversion(workspace, { namespace, routeKind: 'HTTPRoute' });
+  const conversion = new Conversion(workspace, workspace.settings.gatewayNamespace);
   if (!entryPoint) return { conversion, middlewares: [] };
   const { traefik, prefix } = entryPoint;
   conversion.entryPoint = entryPoint.name;

@@ -29,7 +29,7 @@ export interface Exposure {
   /** The ports of the listeners that this entry point gets. */
   readonly ports: readonly number[];
   /** Says why the entry point gets no listener, as a phrase with the entry point as its subject. */
-  readonly reasonNotExposed: string | undefined;
+  readonly reasonNotExposed?: string;
   /** The input shows that no client reaches the entry point. */
   readonly isHidden: boolean;
   /** The entry point or its host port is bound to one IP address. */
@@ -106,18 +106,13 @@ function exposureOf(
   const closed = (reasonNotExposed: string): Exposure => ({ ...facts, ports: [], reasonNotExposed });
   if (facts.isHidden) return closed('is not exposed by a Service of Traefik');
   const usual = USUAL_PORTS.get(entryPoint.name);
-  if (usual !== undefined)
-    return {
-      ...facts,
-      ports: isComplete && common.length > 0 ? common : [usual],
-      reasonNotExposed: undefined,
-    };
+  if (usual !== undefined) return { ...facts, ports: isComplete && common.length > 0 ? common : [usual] };
   if (facts.isBound) return closed('is bound to one address');
   if (pod['hostNetwork'] === true) return closed("is on the node's network, where a firewall may protect it");
   if (isUnknown) return closed('may be private');
   if (matchingPorts.length < sources.length || common.length === 0)
     return closed("is not on the same port of all of Traefik's Services");
-  return { ...facts, ports: common, reasonNotExposed: undefined };
+  return { ...facts, ports: common };
 }
 
 /** Returns one list of port mappings for each Service, and one for the node. */

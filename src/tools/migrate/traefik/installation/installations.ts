@@ -47,30 +47,28 @@ export function findWorkloads({ settings }: Workspace): { workload: SourceObject
 
 /** Returns each Traefik whose settings can be read. The others get a line at the start of the report. */
 export function findInstallations(workspace: Workspace): readonly Installation[] {
-  const found = findWorkloads(workspace);
-  return [...Map.groupBy(found, ({ workload }) => describe(workload))].flatMap(
-    ([title, [first, ...others]]) => {
-      if (!first) return [];
-      const { workload, pod } = first;
-      if (others.some((other) => !isDeepStrictEqual(other.pod.container, pod.container))) {
-        workspace.unread.add(`${title}: ${DEFINED_TWICE}`);
-        return [];
-      }
-      const configuration = readStaticConfiguration(workload, pod, workspace);
-      const gaps = findGaps(workload, pod, configuration, workspace);
-      for (const gap of gaps) workspace.unread.add(`${title}: ${gap}`);
-      const { settings } = configuration;
-      if (!settings) return [];
-      if (gaps.length > 0) workspace.assumesEntryPoints = true;
-      const exposed = resolveExposure(pod, entryPointsOf(settings), gaps.length > 0, workspace);
-      const { isComplete } = exposed;
-      // The settings that are not read may turn on TLS, as the chart does.
-      const entryPoints = exposed.entryPoints.map((one) =>
-        !isComplete && one.name === 'websecure' ? { ...one, hasTls: true } : one,
-      );
-      return { workload, settings, image: String(pod.container['image']), ...exposed, entryPoints };
-    },
-  );
+  const byTitle = Map.groupBy(findWorkloads(workspace), ({ workload }) => describe(workload));
+  return [...byTitle].flatMap(([title, [first, ...others]]) => {
+    if (!first) return [];
+    const { workload, pod } = first;
+    if (others.some((other) => !isDeepStrictEqual(other.pod.container, pod.container))) {
+      workspace.unread.add(`${title}: ${DEFINED_TWICE}`);
+      return [];
+    }
+    const configuration = readStaticConfiguration(workload, pod, workspace);
+    const gaps = findGaps(workload, pod, configuration, workspace);
+    for (const gap of gaps) workspace.unread.add(`${title}: ${gap}`);
+    const { settings } = configuration;
+    if (!settings) return [];
+    if (gaps.length > 0) workspace.assumesEntryPoints = true;
+    const exposed = resolveExposure(pod, entryPointsOf(settings), gaps.length > 0, workspace);
+    const { isComplete } = exposed;
+    // The settings that are not read may turn on TLS, as the chart does.
+    const entryPoints = exposed.entryPoints.map((one) =>
+      !isComplete && one.name === 'websecure' ? { ...one, hasTls: true } : one,
+    );
+    return { workload, settings, image: String(pod.container['image']), ...exposed, entryPoints };
+  });
 }
 
 /** `what` names the objects that no known Traefik serves. */

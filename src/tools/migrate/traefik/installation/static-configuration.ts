@@ -7,6 +7,7 @@ import { parse } from 'yaml';
 import type { ConfigMap } from '../../../../control-plane/apis/core/config-map.js';
 import { isRecord, recordsOf } from '../../../../shared/util/is-record.js';
 import type { Fields, SourceObject, Workspace } from '../../conversion.js';
+import { listOf } from '../router-annotations.js';
 
 type Setting = readonly [name: string, value: string];
 
@@ -40,7 +41,7 @@ export class StaticConfiguration {
   /** A repeated argument adds to its list. */
   list(name: string): readonly string[] {
     const values = this.#settings.get(name.toLowerCase())?.values ?? [];
-    return values.flatMap((value) => value.split(',')).flatMap((item) => item.trim() || []);
+    return values.flatMap((value) => listOf(value));
   }
 
   isOff(name: string): boolean {
@@ -86,10 +87,8 @@ export function readStaticConfiguration(
     if (read) return read.settings || file.isFile ? read : { ...read, settings: inlineSettings };
   }
   if (!inlineSettings) return unreadable(workload, 'its settings are in a file that cannot be read');
-  return {
-    ...(usesEnvFrom(container) && unreadable(workload, 'envFrom may add settings')),
-    settings: inlineSettings,
-  };
+  const usesEnvFrom = args.length === 0 && recordsOf(container['envFrom']).length > 0;
+  return { ...(usesEnvFrom && unreadable(workload, 'envFrom may add settings')), settings: inlineSettings };
 }
 
 /** Returns undefined if the volume has no such file. */
@@ -132,10 +131,6 @@ function argumentsOf(container: Fields): readonly Setting[] {
     const next = words[index + 1] ?? '-';
     return name === undefined ? [] : [[name, value ?? (next.startsWith('-') ? 'true' : next)] as const];
   });
-}
-
-function usesEnvFrom(container: Fields): boolean {
-  return argumentsOf(container).length === 0 && recordsOf(container['envFrom']).length > 0;
 }
 
 function environmentOf(container: Fields): readonly Setting[] {
