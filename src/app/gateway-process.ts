@@ -315,7 +315,7 @@ export class GatewayProcess {
     const statuses = this.#container.get(TOKENS.StatusStore);
     const managementPort = await openManagementPort(this.#container, management, {
       isStandalone: this.#isStandalone,
-      // Only the `proxy` command says which ports may move.
+      // Only the `proxy` command sets `movablePorts`.
       isProxy: this.#movablePorts !== undefined,
       isPortMovable: this.#movablePorts?.management === true,
       isLeader: () => this.#isLeading,

@@ -141,7 +141,7 @@ export class Unresolved extends Error implements WithMessage {
  */
 export interface References {
   readonly namespace: string;
-  /** The policy stands for the annotations of an Ingress. */
+  /** Whether the policy was generated from the annotations of an Ingress. */
   readonly isOfIngress: boolean;
   /** The GeoIP databases that the configuration file names. */
   readonly geoDatabases: readonly GeoDatabase[];
@@ -154,7 +154,7 @@ export interface References {
     field: string,
   ): string;
   caBundle(kind: 'Secret' | 'ConfigMap', name: string, field: string): string;
-  /** `ca.crt` and the optional `ca.crl`. */
+  /** Reads the keys `ca.crt` and, if present, `ca.crl`. */
   clientTrust(kind: 'Secret' | 'ConfigMap', name: string, field: string): ClientTrust;
   /** `field` is the path of the object that has the `backendRef`. */
   backend(ref: BackendObjectReference, field: string): ServiceTarget;

@@ -35,15 +35,15 @@ const ofTraefik = (...plurals: readonly string[]): readonly string[] =>
 const MIDDLEWARES = ofTraefik('middlewares');
 const INGRESS_ROUTES = ofTraefik('ingressroutes', 'ingressroutetcps', 'ingressrouteudps');
 
-/** Read only if the cluster may have a Traefik. */
-const OF_INGRESS_ROUTES = ofTraefik(
+/** These resources are listed only if Traefik may be installed. */
+const INGRESS_ROUTE_DEPENDENCIES = ofTraefik(
   'middlewaretcps',
   'serverstransports',
   'tlsoptions',
   'tlsstores',
   'traefikservices',
 );
-/** Required beside IngressRoutes, because an Ingress of Traefik may restrict a part of their hosts. Otherwise optional. */
+/** These are required if IngressRoutes exist, because an Ingress may restrict paths on the same hosts. */
 const INGRESSES = ['ingresses.networking.k8s.io', 'ingressclasses.networking.k8s.io'];
 
 /** Traefik's own settings, and the issuers whose challenges it may serve. */
@@ -54,7 +54,7 @@ const BESIDE_TRAEFIK = [
   'clusterissuers.cert-manager.io',
 ];
 /** The report says if these may not be listed. */
-const OPTIONAL = [...INGRESS_ROUTES, ...OF_INGRESS_ROUTES, ...BESIDE_TRAEFIK];
+const OPTIONAL = [...INGRESS_ROUTES, ...INGRESS_ROUTE_DEPENDENCIES, ...BESIDE_TRAEFIK];
 
 /** As `plural.group`. */
 const RESOURCES = [
@@ -67,8 +67,8 @@ const RESOURCES = [
   ...INGRESS_ROUTES,
 ];
 
-/** Traefik's routers depend on no policy of another implementation. */
-const OF_TRAEFIK = RESOURCES.filter((name) => /traefik|gateway\.networking|trickstercache/.test(name));
+/** A conversion of Traefik's routers does not need the policies of other implementations. */
+const TRAEFIK_RESOURCES = RESOURCES.filter((name) => /traefik|gateway\.networking|trickstercache/.test(name));
 
 export interface GatewayObjects {
   readonly items: readonly JsonObject[];
@@ -92,9 +92,9 @@ export async function listGatewayObjects(
     const forbidden: string[] = [];
     const lists = await Promise.all([
       listCore(client, 'Namespace', scope !== undefined),
-      // Their ports tell which backends need TLS. Unless Kong is installed, they restrict nothing.
+      // The ports of Services show which backends need TLS. Services restrict access only if Kong is installed.
       listCore(client, 'Service', lacksKong),
-      listResources(client, scope ? OF_TRAEFIK : RESOURCES, forbidden, scope ? OF_TRAEFIK : OPTIONAL),
+      listResources(client, scope ? TRAEFIK_RESOURCES : RESOURCES, forbidden, scope ? TRAEFIK_RESOURCES : OPTIONAL),
     ]);
     const listed = lists.flat();
     const hasIngressRoutes = listed.some((one) => textAt(one, 'kind')?.startsWith('IngressRoute') === true);
@@ -107,7 +107,7 @@ export async function listGatewayObjects(
       ? [
           ...listed,
           ...ingresses,
-          ...(await listResources(client, OF_INGRESS_ROUTES, forbidden)),
+          ...(await listResources(client, INGRESS_ROUTE_DEPENDENCIES, forbidden)),
           ...(await listBesideTraefik(client, forbidden)),
         ]
       : listed;

@@ -118,7 +118,7 @@ export async function readKinds(
   }
 }
 
-/** The objects of other products that a report can do without. `unlisted` names each resource whose list has failed. */
+/** Lists optional resources of other products. `unlisted` names each resource that could not be listed. */
 export async function readOptionalKinds(
   location: KubeConfigLocation,
   kinds: readonly { readonly resource: string; readonly version: string }[],

@@ -10,13 +10,13 @@ import { headerOf, labelsOf, lineOf } from './exposition.js';
 
 const NAME = 'ssl_expire_time_seconds';
 
-/** Translation has already parsed each certificate that a server uses. */
-const factsOf = perObject(({ key, chain }: Certificate) => {
+/** Parsing cannot fail here, because translation has already parsed each certificate that a server uses. */
+const certificateDetails = perObject(({ key, chain }: Certificate) => {
   const { issuer, serialNumber, validToDate } = new X509Certificate(chain);
   const { kind, namespace, name } = parseObjectKey(key);
-  const ofIssuer = /^serialNumber=(.*)$/m.exec(issuer)?.[1] ?? '';
+  const issuerSerial = /^serialNumber=(.*)$/m.exec(issuer)?.[1] ?? '';
   return {
-    identifier: `${ofIssuer}-${serialNumber.replace(/\w+/, (digits) => String(BigInt(`0x${digits}`)))}`,
+    identifier: `${issuerSerial}-${serialNumber.replace(/\w+/, (digits) => String(BigInt(`0x${digits}`)))}`,
     secret:
       kind === 'Secret' && namespace !== GATEWAY_NAMESPACE
         ? { namespace, secret_name: name }
@@ -25,7 +25,7 @@ const factsOf = perObject(({ key, chain }: Certificate) => {
   };
 });
 
-/** When the certificate of each host of an Ingress expires. The host `_` stands for the default certificate. */
+/** Returns the expiry time of the certificate of each Ingress host. The host `_` stands for the default certificate. */
 export function certificateText(
   { listeners, virtualHosts, certificates }: ProxyConfiguration,
   controllerClass: string,
@@ -33,17 +33,17 @@ export function certificateText(
   const byKey = new Map(certificates.map((one) => [one.key, one]));
   const hostnames = new Map(Array.from(virtualHosts, ({ key, hostname }) => [key, hostname]));
   const lines = new Map<string, string>();
-  // Several servers list a host. Its one series is that of the most specific server, which comes last.
-  const rankOf = ({ hostname }: Server): number =>
+  // A host gets one series even if several servers list it. The most specific server comes last, and wins.
+  const specificity = ({ hostname }: Server): number =>
     hostname === '' ? 0 : hostname.startsWith('*') ? hostname.length : 1000;
-  const all = listeners.flatMap(({ servers }) => servers).sort((a, b) => rankOf(a) - rankOf(b));
+  const all = listeners.flatMap(({ servers }) => servers).sort((a, b) => specificity(a) - specificity(b));
   for (const { hostname, tls, ingress, application } of all) {
     const certificate = byKey.get(tls?.certificates[0] ?? '');
     if (!certificate || application.type !== 'http') continue;
     const hosts = ingress ? application.virtualHosts : [];
     const names = hosts.map((key) => hostnames.get(key) ?? '').filter((name) => name !== '');
     for (const host of hostname === '' ? ['_', ...names] : names) {
-      const { identifier, secret, seconds } = factsOf(certificate);
+      const { identifier, secret, seconds } = certificateDetails(certificate);
       lines.set(
         host,
         lineOf(NAME, labelsOf({ class: controllerClass, host, identifier, ...secret }), seconds),

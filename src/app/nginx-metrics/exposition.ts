@@ -1,4 +1,7 @@
-/** The text format of Prometheus. prom-client builds a whole scrape in memory, and these metrics can be too large for that. */
+/**
+ * Writes the Prometheus text format. prom-client builds a whole scrape in memory, and these metrics can be too large for
+ * that.
+ */
 
 const PREFIX = 'nginx_ingress_controller_';
 

@@ -17,11 +17,11 @@ import { certificateText } from './certificate-series.js';
 import { headerOf, labelsOf, lineOf } from './exposition.js';
 import { RequestSeries } from './request-series.js';
 
-/** How often the workers hand over their counts, and how long a scrape waits for them. */
+/** The interval at which the workers' counts are collected. A scrape also waits at most this long for them. */
 const COLLECT_MS = 1_000;
 const CHUNK_LENGTH = 256 * 1024;
-/** ingress-nginx does not reload for a change of endpoints or certificates, so those do not count here either. */
-const RELOADED = ['virtualHosts', 'routes', 'policies', 'accessControls'] as const;
+/** A change in these sections counts as a reload. As in ingress-nginx, a change of endpoints or certificates does not. */
+const RELOAD_SECTIONS = ['virtualHosts', 'routes', 'policies', 'accessControls'] as const;
 
 type Pool = Pick<WorkerPool, 'callEach' | 'configuration' | 'openConnections'>;
 
@@ -56,15 +56,15 @@ export class NginxMetrics {
   }
 
   /** A scraper that disconnects ends only its own scrape. zlib compresses in the thread pool. */
-  writeTo(start: string, isCompressed: boolean, output: Writable): void {
+  writeTo(nativeMetrics: string, isCompressed: boolean, output: Writable): void {
     const encoder = isCompressed ? createGzip({ level: 1 }) : new PassThrough();
-    pipeline(this.#chunks(start), encoder, output, () => undefined);
+    pipeline(this.#chunks(nativeMetrics), encoder, output, () => undefined);
   }
 
-  /** The control plane runs between the chunks. */
-  async *#chunks(start: string): AsyncGenerator<string> {
+  /** Yields to the event loop between chunks, so that a large scrape does not stall the control plane. */
+  async *#chunks(nativeMetrics: string): AsyncGenerator<string> {
     await waitAtMost(this.#collect(), COLLECT_MS);
-    let chunk = start + (await this.#processText()) + certificateText(this.#configuration, this.#class);
+    let chunk = nativeMetrics + (await this.#processText()) + certificateText(this.#configuration, this.#class);
     for (const text of this.#series.text()) {
       chunk += text;
       if (chunk.length < CHUNK_LENGTH) continue;
@@ -77,17 +77,17 @@ export class NginxMetrics {
 
   #collect(): Promise<unknown> {
     return Promise.allSettled(
-      this.#pool.callEach(TAKE_NGINX_BATCH, undefined).map(async (taken) => {
-        const batch = await taken;
+      this.#pool.callEach(TAKE_NGINX_BATCH, undefined).map(async (pendingBatch) => {
+        const batch = await pendingBatch;
         if (!batch) return;
-        this.#followConfiguration();
+        this.#syncConfiguration();
         this.#requests += batch.requests;
         this.#metrics.increment('nginxMetricsDropped', {}, this.#series.add(batch));
       }),
     );
   }
 
-  #followConfiguration(): void {
+  #syncConfiguration(): void {
     const [before, after] = [this.#configuration, this.#pool.configuration];
     if (before === after) return;
     this.#configuration = after;
@@ -95,7 +95,7 @@ export class NginxMetrics {
     this.#series.update(routes.added, routes.removed);
     // The hash combines the elements with XOR, so that only the changed ones are read.
     let { hash } = this.#reload;
-    for (const section of RELOADED) {
+    for (const section of RELOAD_SECTIONS) {
       const { added, removed } = listDifference<object>(before[section], after[section]);
       for (const element of [...added, ...removed]) hash = (hash ^ fnv1a(JSON.stringify(element))) >>> 0;
     }

@@ -6,11 +6,12 @@ import { addCount } from '../../shared/util/collections/collections.js';
 import { headerOf, labelsOf, lineOf } from './exposition.js';
 
 /**
- * The histograms make a scrape large, so only this many label sets and a share of each Ingress have them. A later
- * label set has only `requests`, and omits the method, which is the client's choice.
+ * Histograms make a scrape large, so only the first label sets have them. Label sets beyond this limit have only the
+ * `requests` counter, and no method, because clients choose the method.
  */
-const COMPLETE_LABEL_SETS = 10_000;
-const SHARE_OF_INGRESS = 2;
+const MAX_HISTOGRAM_LABEL_SETS = 10_000;
+/** Each Ingress gets histograms for this many label sets even after that limit is reached. */
+const RESERVED_PER_INGRESS = 2;
 /** The cells of the first histogram are enough to count requests. */
 const SHORT_ROW_LENGTH = HISTOGRAMS.response_duration_seconds.offset;
 
@@ -20,18 +21,18 @@ const pathKeyOf = (location: IngressLocation): string =>
 const locationsOf = (routes: Iterable<HttpRoute>): readonly IngressLocation[] =>
   [...routes].flatMap(({ rules }) => rules.flatMap(({ location }) => location ?? []));
 
-/** The totals of all workers, for the paths of Ingresses that are served. */
+/** Sums the counts of all workers for each Ingress path that is being served. */
 export class RequestSeries {
-  readonly #controller: string;
+  readonly #controllerLabels: string;
   /** The number of rules of each path. */
   readonly #rules = new Map<string, number>();
   /** The rows of each path, by the text of their labels. */
   readonly #rows = new Map<string, Map<string, Float64Array>>();
-  readonly #ofIngress = new Map<string, number>();
+  readonly #labelSetsByIngress = new Map<string, number>();
   #size = 0;
 
   constructor(controllerLabels: string) {
-    this.#controller = controllerLabels;
+    this.#controllerLabels = controllerLabels;
   }
 
   /** Removes the series of the paths that no route has any longer. */
@@ -76,19 +77,19 @@ export class RequestSeries {
   #rowOf(key: string, { location, method, status, canary }: LabelSet): Float64Array | undefined {
     const { host, ingress, namespace, path, service } = location;
     const labelsWith = (name: string): string =>
-      `${labelsOf({ canary })},${this.#controller},${labelsOf({ host, ingress, method: name, namespace, path, service, status })}`;
+      `${labelsOf({ canary })},${this.#controllerLabels},${labelsOf({ host, ingress, method: name, namespace, path, service, status })}`;
     const rows = this.#rows.get(key) ?? new Map<string, Float64Array>();
-    const isComplete =
-      this.#size < COMPLETE_LABEL_SETS ||
-      (this.#ofIngress.get(ingressKeyOf(location)) ?? 0) < SHARE_OF_INGRESS;
+    const hasHistograms =
+      this.#size < MAX_HISTOGRAM_LABEL_SETS ||
+      (this.#labelSetsByIngress.get(ingressKeyOf(location)) ?? 0) < RESERVED_PER_INGRESS;
     const exact = labelsWith(method);
-    const labels = isComplete || rows.has(exact) ? exact : labelsWith(OTHERS);
-    // The usual server errors always have room, so that no client can hide them.
+    const labels = hasHistograms || rows.has(exact) ? exact : labelsWith(OTHERS);
+    // The statuses 500 to 504 are exempt from the limit, so that a client cannot hide them by filling the table.
     if (
       !rows.has(labels) &&
-      (isComplete || this.#size < MAX_LABEL_SETS || (status >= 500 && status <= 504))
+      (hasHistograms || this.#size < MAX_LABEL_SETS || (status >= 500 && status <= 504))
     ) {
-      this.#rows.set(key, rows.set(labels, new Float64Array(isComplete ? ROW_LENGTH : SHORT_ROW_LENGTH)));
+      this.#rows.set(key, rows.set(labels, new Float64Array(hasHistograms ? ROW_LENGTH : SHORT_ROW_LENGTH)));
       this.#count(location, 1);
     }
     return rows.get(labels);
@@ -96,7 +97,7 @@ export class RequestSeries {
 
   #count(location: IngressLocation, amount: number): void {
     this.#size += amount;
-    addCount(this.#ofIngress, ingressKeyOf(location), amount);
+    addCount(this.#labelSetsByIngress, ingressKeyOf(location), amount);
   }
 }
 

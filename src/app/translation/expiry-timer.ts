@@ -4,7 +4,7 @@ import { BehaviorSubject, EMPTY, map, type Observable, startWith, switchMap, tim
 const MIN_INTERVAL_MS = 60_000;
 const MAX_TIMER_MS = 2 ** 31 - 1;
 
-/** Repeats the translation when something expires that a status depends on, because no object changes then. */
+/** Repeats the translation at the next expiry that affects a status, such as that of a CRL. No object changes at that time. */
 export class ExpiryTimer {
   readonly #earliest$ = new BehaviorSubject(Infinity);
   #firedAt = 0;
@@ -15,7 +15,7 @@ export class ExpiryTimer {
     return false;
   };
 
-  /** Emits the settings, and a copy after each expiry. Translation starts without caches for new settings. */
+  /** Emits the settings, and a new copy of them after each expiry. A new settings object clears the translation caches. */
   renewing<T extends object>(settings: T): Observable<T> {
     return this.#earliest$.pipe(
       switchMap((atMs) => {

@@ -37,7 +37,7 @@ export class Combined implements Authenticator {
   }
 
   authenticate(exchange: AuthExchange): Verdict | Promise<Verdict> {
-    // An allowed address or another credential must not send a login's callback or logout to the backend.
+    // A login's callback and logout go to its authenticator, even if an address or another credential would allow them.
     const login = this.#isOneEnough ? this.#ways.find(({ serves }) => serves?.(exchange.request)) : undefined;
     return login ? login.authenticate(exchange) : this.#from(0, exchange, []);
   }

@@ -62,7 +62,7 @@ export function removeToken({ type, name }: TokenLocation, request: RequestHead)
   }
 }
 
-/** Removes every token but the verified one from a location, because a backend may read another copy than the gateway. */
+/** Removes all tokens except the verified one from a location, because a backend might read a different one. */
 export function removeOtherTokens(location: TokenLocation, request: RequestHead, verified: string): void {
   const { fields, path } = request;
   const { name } = location;
@@ -79,8 +79,8 @@ export function removeOtherTokens(location: TokenLocation, request: RequestHead,
 }
 
 /**
- * A backend may find a token behind any scheme. Its payload is a JSON object (RFC 7519 section 7.2), and PHP decodes it
- * without the characters that base64 lacks.
+ * Whether the text has a JWT after any scheme. A JWT's payload is a JSON object (RFC 7519 section 7.2). Characters
+ * outside base64 are skipped, as PHP skips them.
  */
 function containsJwt(text: string): boolean {
   const isObject = (part: string): boolean => {
@@ -92,7 +92,7 @@ function containsJwt(text: string): boolean {
   return text.split('.').slice(1).some(isObject);
 }
 
-/** Other credentials with another scheme stay, because they may be meant for the backend. */
+/** Removes unverified tokens from a header. Credentials with another scheme stay, because the backend may need them. */
 function removeOtherValues(
   fields: Fields,
   { name, prefix }: Extract<TokenLocation, { type: 'header' }>,

@@ -35,7 +35,7 @@ export class ReplicaCounts {
   #timer: NodeJS.Timeout | undefined;
   /** The hash seeds from which all replicas derive their keys. */
   #seeds: readonly [number, number] | undefined;
-  /** When the seeds were first shared, in ms since 1970. */
+  /** The Unix time in ms at which the seeds were first stored in Redis. */
   #seedsSinceMs = Infinity;
   #agreedAt = -Infinity;
   #connectedAt = 0;
@@ -119,20 +119,20 @@ export class ReplicaCounts {
   }
 
   /**
-   * The first replica chooses the seeds from which keys are derived. If Redis loses them, the oldest seeds win, because a
-   * replica loses its counts with its seeds.
+   * The first replica chooses the seeds from which keys are derived. If Redis loses them, the oldest seeds win, because
+   * a replica that changes its seeds loses its counts.
    */
   async #agree(client: RedisClient): Promise<void> {
     const key = `${this.#options.keyPrefix}:limits:seeds`;
     const local = (this.#seeds ?? this.#limits[0]?.table.seeds ?? [0, 0]).join(' ');
     await client.set(key, local, 'NX');
-    const [stored, dated] = await Promise.all([client.get(key), client.get(`${key}:since`)]);
-    const storedSinceMs = sinceMsOf(stored, dated);
+    const [stored, record] = await Promise.all([client.get(key), client.get(`${key}:since`)]);
+    const storedSinceMs = sinceMsOf(stored, record);
     const seeds = this.#seedsSinceMs < storedSinceMs ? local : (stored ?? local);
     const parsed = parseSeeds(seeds, key);
     const sinceMs = Math.min(this.#seedsSinceMs, storedSinceMs);
     if (seeds !== stored) await client.set(key, seeds);
-    if (dated !== `${seeds} ${sinceMs}`) await client.set(`${key}:since`, `${seeds} ${sinceMs}`);
+    if (record !== `${seeds} ${sinceMs}`) await client.set(`${key}:since`, `${seeds} ${sinceMs}`);
     this.#seeds = parsed;
     this.#seedsSinceMs = sinceMs;
     this.#useSeeds();
@@ -195,8 +195,11 @@ function parseSeeds(text: string, key: string): readonly [number, number] {
   return [a, b];
 }
 
-/** `dated` is `A B MS`. Seeds that it does not name count as new, because 0.12.0 and earlier releases write no date. */
-function sinceMsOf(seeds: string | null, dated: string | null): number {
-  const [, datedSeeds, ms] = /^(.+) (\d+)$/.exec(dated ?? '') ?? [];
-  return datedSeeds === seeds ? Number(ms) : Date.now();
+/**
+ * Returns when the seeds were first stored. `record` has the form `SEED SEED MS`. Seeds without a matching record count
+ * as new, because releases up to 0.12.0 write none.
+ */
+function sinceMsOf(seeds: string | null, record: string | null): number {
+  const [, recordedSeeds, ms] = /^(.+) (\d+)$/.exec(record ?? '') ?? [];
+  return recordedSeeds === seeds ? Number(ms) : Date.now();
 }

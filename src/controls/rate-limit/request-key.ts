@@ -53,7 +53,10 @@ function headerKey(name: string): RequestKey {
     headerValue(exchange, fieldsWith(name, exchange.request, undefined, fields), name) ?? '';
 }
 
-/** Returns the first value of any spelling. The backend gets no other value of the client, which would not be counted. */
+/**
+ * Returns the first value of the header in any spelling. The client's other values are removed, because the backend
+ * could otherwise read a value that the limit has not counted.
+ */
 function headerValue({ request }: LimitExchange, fields: Fields, name: string): string | undefined {
   const spelling = fields.has(name)
     ? name

@@ -15,7 +15,7 @@ import { keyPart } from './keys/cache-keys.js';
 import { namesOn, VARIANT_INDEX_STATUS } from './keys/variants.js';
 import { concealed, selectorsOf } from './keys/vary.js';
 import type { TierAddress } from './tiers/lower-tier.js';
-import { provingValidators } from './semantics/conditional.js';
+import { reliableValidators } from './semantics/conditional.js';
 import { removeEverySpelling } from '../pipeline/exchange/message/field-spellings.js';
 
 /** A GET or HEAD request that is looked up in the store. */
@@ -125,7 +125,7 @@ export function addValidators(request: Fields, stored: StoredResponse, sender: C
   // A 304 lacks the headers that a filter decides by, and would undo its changes.
   if (filterEffects && filterEffects.backendHooks.length > 0) return;
   if (!mayValidate(sender, stored)) return;
-  const { etag, lastModified } = provingValidators(stored);
+  const { etag, lastModified } = reliableValidators(stored);
   if (etag !== undefined) request.set('if-none-match', etag);
   if (lastModified !== undefined) request.set('if-modified-since', lastModified);
 }

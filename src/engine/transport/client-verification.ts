@@ -67,7 +67,7 @@ function securityLevelOf({ ciphers = '' }: VerificationRules): number {
   return Math.min(Number(level ?? SECURITY_LEVEL), SECURITY_LEVEL);
 }
 
-/** Returns why the lists of a Gateway refuse a client whose certificate the handshake has verified. */
+/** Returns why the CRLs of a Gateway reject a client whose certificate the handshake has verified. */
 export function revocationRefusal(
   connection: { peerCertificate(): PeerCertificate | undefined },
   validation: (ClientTrust & { readonly mode: string }) | undefined,
@@ -79,22 +79,22 @@ export function revocationRefusal(
   return typeof verified === 'string' ? verified : revocationProblem(verified.chain, validation, 0);
 }
 
-/** The first `needingLists` certificates of the chain must be covered by a current list. */
+/** The first `requiredLists` certificates of the chain must each be covered by a current CRL. */
 function revocationProblem(
   chain: readonly Buffer[],
   trust: ClientTrust,
-  needingLists: number,
+  requiredLists: number,
 ): string | undefined {
   const { revocations } = trust;
   if (!revocations) return undefined;
   const path = chain.map((der) => new X509Certificate(der));
-  // The loop also visits what it appends: a partial chain may end below other CAs of the bundle.
+  // The loop appends missing issuers and visits them too, because a partial chain may end at an intermediate CA.
   for (const [index, certificate] of path.entries()) {
     const issuer =
       path[index + 1] ?? authoritiesOf(trust).certificates.find((one) => certificate.checkIssued(one));
     const lists = listsOf(issuer ?? certificate, issuer || path.length === 1 ? revocations : []);
     if (lists.some((list) => revokes(list, certificate))) return 'certificate revoked';
-    const problem = index < needingLists ? coverageProblem(certificate, lists) : undefined;
+    const problem = index < requiredLists ? coverageProblem(certificate, lists) : undefined;
     if (problem !== undefined) return problem;
     if (issuer && !path.some(({ raw }) => raw.equals(issuer.raw))) path.push(issuer);
   }

@@ -1,4 +1,4 @@
-/** The recipe for assets in docs/guides/caching.md, and what `advise` observes to find its prefixes. */
+/** The cache policy for static assets from docs/guides/caching.md. `advise` suggests the path prefixes to apply it to. */
 export const ASSET_CACHING = {
   handler: 'proxycache',
   bypass: { requestCookies: 'NeverStore' },
@@ -19,7 +19,7 @@ export interface PathSample {
   readonly matchedPrefix: string | undefined;
   /** `code` is a script, style sheet or font. */
   readonly kind: 'code' | 'image' | 'other';
-  /** The requests that reached the backend, and that the recipe could serve. */
+  /** The number of requests that reached the backend, and that `ASSET_CACHING` could serve from the cache. */
   readonly requests: number;
   /** The header that would have kept the first request from storing the file. */
   readonly header: string | undefined;
@@ -30,7 +30,7 @@ export interface PathSample {
   readonly client: number | undefined;
   /** A checksum of the body, if a whole one was seen. */
   readonly digest?: number | undefined;
-  /** Why the file may not be the same for everyone, as the predicate of a sentence. */
+  /** The reason why the file may differ between clients, as the end of a sentence, such as `is private`. */
   readonly problem?: string | undefined;
 }
 

@@ -33,7 +33,7 @@ export interface CachePolicy {
   /** Range queries that are longer, or have more steps, are rejected. 0 means no limit. */
   readonly maxQueryRangeMs?: number;
   readonly maxQueryPoints?: number;
-  /** These limits apply although the handler is `proxy`, because a refused policy has turned caching off. */
+  /** The query limits apply although the handler is `proxy`, because a rejected policy has turned caching off. */
   readonly keepsQueryLimits?: boolean;
   /** With `maxQueryRangeMs`, queries whose range cannot be read are rejected too. */
   readonly rejectsUnknownRange?: boolean;

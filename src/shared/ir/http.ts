@@ -74,7 +74,7 @@ export interface HttpRule {
   readonly buffersRequests?: boolean;
   /** Its requests are omitted from the access log. */
   readonly isUnlogged?: boolean;
-  /** Set on the rules of Ingresses, and only while the metrics or the access log need it. */
+  /** Only the rules of Ingresses have a location, and only while the metrics or the access log need it. */
   readonly location?: IngressLocation;
   readonly sessionPersistence?: SessionPersistence;
   readonly sessionIdentity?: SessionIdentity;
@@ -94,7 +94,7 @@ export interface IngressLocation {
   readonly service: string;
   /** `namespace-service-port`, with the port as the Ingress names it. */
   readonly upstream: string;
-  /** The same for the canary, if that is the last backend of the rule. */
+  /** The upstream name of the canary, if the last backend of the rule is one. */
   readonly canary?: string;
 }
 

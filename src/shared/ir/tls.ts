@@ -24,7 +24,7 @@ export interface ServerTls {
   readonly http3?: true;
 }
 
-/** What client certificates are verified against. */
+/** The CAs and revocation lists against which client certificates are verified. */
 export interface ClientTrust {
   /** Bundle of trusted CAs, PEM. */
   readonly caBundle: string;

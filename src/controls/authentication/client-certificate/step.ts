@@ -25,7 +25,7 @@ export interface ClientCertificateOptions extends Omit<
   ClientCertificateAuth,
   'type' | 'subject' | keyof ClientTrust
 > {
-  /** If absent, the CAs of the Gateway apply. */
+  /** The CAs of the Gateway apply if this is absent. */
   readonly trust?: ClientTrust | undefined;
   readonly subject?: Pattern | undefined;
 }
@@ -63,7 +63,7 @@ export class ClientCertificateAuthenticator implements Authenticator {
     if ((isRequired || refusesInvalid) && problem !== undefined)
       return this.#refusal(unverifiedStatus, `invalid client certificate: ${problem}`);
     const name = distinguishedName(certificate.subject);
-    if (problem === undefined && !this.#isWanted(certificate))
+    if (problem === undefined && !this.#hasAllowedName(certificate))
       return this.#refusal(403, 'the client certificate has none of the allowed names');
     const identity = this.#identityOf(certificate, problem === undefined ? 'SUCCESS' : `FAILED:${problem}`);
     return problem === undefined
@@ -71,7 +71,7 @@ export class ClientCertificateAuthenticator implements Authenticator {
       : { allowed: true, user: '', identity };
   }
 
-  #isWanted(certificate: X509Certificate): boolean {
+  #hasAllowedName(certificate: X509Certificate): boolean {
     const { names, subject } = this.#options;
     return (
       (names.length === 0 || hasName(certificate, names)) &&
@@ -92,7 +92,7 @@ export class ClientCertificateAuthenticator implements Authenticator {
   ): string | undefined {
     if (part !== 'subject' && part !== 'issuer') return detailOf(certificate, part, header);
     const name = this.#nameOf(certificate, part);
-    // A header value cannot end with a space, so backends of nginx do not see an escaped one there either.
+    // A header value cannot end with a space, so nginx's backends do not receive an escaped trailing space either.
     return this.#options.hasNginxNames ? name.trimEnd() : name;
   }
 

@@ -72,7 +72,7 @@ export class JwtAuthenticator implements Authenticator {
   readonly #options: JwtOptions;
   readonly #challenge: string;
   readonly #keySets: readonly SigningKeys[];
-  readonly #known = new ExpiringMap<Verdict>(MAX_REMEMBERED);
+  readonly #verdicts = new ExpiringMap<Verdict>(MAX_REMEMBERED);
   #revision = 0;
 
   constructor(options: JwtOptions) {
@@ -108,7 +108,7 @@ export class JwtAuthenticator implements Authenticator {
           for (const place of places) removeOtherTokens(place, exchange.request, token);
         return verdict;
       };
-      const cached = this.#known.get(key, now());
+      const cached = this.#verdicts.get(key, now());
       return cached ? finish(cached) : this.#verify(token, key, location).then(finish);
     }
     // RFC 6750 section 3.1: a request without a token gets no error code.
@@ -127,7 +127,7 @@ export class JwtAuthenticator implements Authenticator {
     }
     if (revision === this.#revision) return;
     this.#revision = revision;
-    this.#known.clear();
+    this.#verdicts.clear();
   }
 
   /** The unverified `iss` only selects the keys, so one issuer cannot sign for another. */
@@ -157,7 +157,7 @@ export class JwtAuthenticator implements Authenticator {
           : this.#evaluate(token, location);
       const expiresAt = ((payload.exp ?? Infinity) + leewaySeconds) * 1000;
       // If the keys changed meanwhile, either the new keys verified the token or the next request clears the cache.
-      this.#known.set(key, verdict, Math.min(expiresAt, now() + LONGEST_MS));
+      this.#verdicts.set(key, verdict, Math.min(expiresAt, now() + LONGEST_MS));
       return verdict;
     } catch (error) {
       if (error instanceof KeysUnavailable) return denial(503, error.message);

@@ -52,7 +52,7 @@ export class Uninspectable extends Error {}
 /** Rules can read the environment, and the gateway's may hold credentials. */
 const environment = (): NodeJS.ProcessEnv => ({ LD_LIBRARY_PATH: process.env['LD_LIBRARY_PATH'] });
 
-/** The library takes a quarter less CPU time with this allocator. The dynamic loader ignores it if it is not installed. */
+/** ModSecurity uses 25% less CPU time with tcmalloc. The dynamic loader ignores the variable if tcmalloc is not installed. */
 const TCMALLOC = { LD_PRELOAD: 'libtcmalloc_minimal.so.4' };
 
 export interface LoadResult {

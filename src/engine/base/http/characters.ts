@@ -1,6 +1,6 @@
 /** Character classes of RFC 9110 and 3986 as tables: 0 means the byte is not in the class. */
 
-/** `token` (RFC 9110 section 5.6.2). Separators other than `-` have the value 2, because some backends take them for `-`. */
+/** `token` (RFC 9110 section 5.6.2). Separators other than `-` have the value 2, because some backends read them as `-`. */
 export const TOKEN = new Uint8Array(256);
 /** A field value. RFC 9110 section 5.5 lets a recipient keep all control characters but NUL, CR and LF. */
 export const VALUE = new Uint8Array(256);

@@ -97,7 +97,7 @@ export function isProxyClaim(name: string): boolean {
 /** The one decision which request headers a peer must not supply. `name` is in lower case. */
 export function isForged(name: string, isTrusted: boolean): boolean {
   if (!isAlias(name)) return !isTrusted && (FORWARDED_NAMES.has(name) || PROXY_CLAIM.test(name));
-  // Proxies write only certificate headers as aliases, as Apache does with `SSL_CLIENT_CERT`.
+  // An alias is legitimate only for certificate headers, such as Apache's `SSL_CLIENT_CERT`.
   const plain = canonicalName(name);
   if (FORWARDED_NAMES.has(plain) || RESULT_NAMES.has(plain) || plain.startsWith('x-forwarded-')) return true;
   return !isTrusted && PROXY_CLAIM.test(plain);

@@ -163,7 +163,7 @@ export class FetchTap implements ResponseTap, ProgressHandler {
   protected receive(exchange: Exchange, head: ResponseHead, arrival: Arrival): TapVerdict {
     const { fetch, services } = this;
     if (head.status === 304 && this.#held)
-      return this.fetchesAgain(this.#held.object, head) ? INTERCEPT : this.#renew(this.#held, arrival);
+      return this.refetchOnMismatch(this.#held.object, head) ? INTERCEPT : this.#renew(this.#held, arrival);
     const description = describeResponse(fetch.request, arrival);
     if (typeof description === 'string') return this.pass(exchange, head, description);
     if (isStream(head)) return this.pass(exchange, head, 'stream');
@@ -252,8 +252,8 @@ export class FetchTap implements ResponseTap, ProgressHandler {
     return true;
   }
 
-  /** Removes a stored response if the 304 is about another one, and then repeats the client's request. */
-  protected fetchesAgain(stale: StoredObject, notModified: ResponseHead): boolean {
+  /** If the 304 has a different ETag, removes the stored response, repeats the client's request, and returns true. */
+  protected refetchOnMismatch(stale: StoredObject, notModified: ResponseHead): boolean {
     if (!hasOtherEntityTag(notModified.fields, stale.response)) return false;
     const { fetch } = this;
     fetch.request.store.remove(stale);

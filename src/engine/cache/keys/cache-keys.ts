@@ -122,7 +122,7 @@ export class CacheKeys {
         this.#beginning + conceal(this.#chosenUrlPart(exchange, keyUrl) + this.#addedParts(exchange)),
       );
     const target = withoutParameters(originalPath, this.#isStripped);
-    if (request.path === target && this.#addsNothing(exchange)) return this.#keyOfPath(target);
+    if (request.path === target && this.#isKeyedByUrlOnly(exchange)) return this.#keyOfPath(target);
     const url = this.#query ? chosenQuery(target, this.#query) : keyPart(target);
     return cacheKeyOf(
       this.#beginning + url + conceal(this.#rewrittenPart(exchange, target) + this.#addedParts(exchange)),
@@ -145,7 +145,7 @@ export class CacheKeys {
     return withChosenQuery(withoutParameters(uri, this.#isStripped), this.#query);
   }
 
-  #addsNothing(exchange: Exchange): boolean {
+  #isKeyedByUrlOnly(exchange: Exchange): boolean {
     return (
       this.#isUrlAll &&
       addedKeyOf(exchange) === '' &&
@@ -193,7 +193,7 @@ export class CacheKeys {
     return key + this.hiddenPart(request.fields) + addedKeyOf(exchange) + this.#selectorPart(exchange);
   }
 
-  /** Covers the client's `SELECTOR_NAMES` in any spelling. The key of a time-series tenant already has them. */
+  /** Returns the part of the key for `SELECTOR_NAMES` in any spelling. The key of a time-series tenant already has them. */
   #selectorPart(exchange: Exchange): string {
     const { fields } = exchange.request;
     const unusual = fields.unusualNames();
@@ -202,7 +202,7 @@ export class CacheKeys {
       const canonical = canonicalName(name);
       if (!SELECTOR_NAMES.has(canonical) || this.#isListed(canonical)) return [];
       const values = fields.getAll(name);
-      return values.every((value) => selectsNothing(canonical, value, exchange)) ? [] : [[name, values]];
+      return values.every((value) => isRedundantSelector(canonical, value, exchange)) ? [] : [[name, values]];
     });
     return lines.length === 0 ? '' : `v${keyPart(JSON.stringify(lines))}`;
   }
@@ -250,8 +250,8 @@ export class CacheKeys {
   }
 }
 
-/** Proxies send some of these headers with every request, and only repeat the request in them. */
-function selectsNothing(name: string, value: string, { request, client }: Exchange): boolean {
+/** Whether a header cannot select another response. Proxies often repeat the request's scheme, host or path in these. */
+function isRedundantSelector(name: string, value: string, { request, client }: Exchange): boolean {
   // Android's WebView sends the name of its application.
   if (name === 'x-requested-with') return !/XMLHttpRequest/i.test(value);
   if (name.endsWith('scheme')) return value === client.scheme;

@@ -1,6 +1,6 @@
 /**
- * What a lookup of one header name misses: the values that steps have removed, and those of other spellings. Bypass rules
- * and keys apply to the request as received and as sent.
+ * Finds the header values that a lookup by name misses: values that steps have removed, and values under other
+ * spellings. Bypass rules and cache keys apply to the request both as received and as forwarded.
  */
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import { anyNameTest, type NameTest } from '../../../shared/util/text/name-test.js';
@@ -52,7 +52,7 @@ export function loginCookieNamesOf(request: Fields): readonly string[] {
   return cookiePairsOf(request.removedValues('cookie')).map(cookieNameOf).filter(isLoginCookie);
 }
 
-/** The values that the header had and that the backend does not receive, then those of its other spellings. */
+/** Returns the values that steps have removed from the header, followed by the values of its other spellings. */
 export function hiddenValuesOf(request: Fields, name: string): readonly string[] {
   const removed = request.removedValues(name);
   const aliases = aliasLinesOf(request, name);
@@ -61,7 +61,10 @@ export function hiddenValuesOf(request: Fields, name: string): readonly string[]
   return [...removed.filter((value) => !sent.includes(value)), ...aliases];
 }
 
-/** Returns a line for each other spelling that the request has or had. The line feeds tell it from a header's value. */
+/**
+ * Returns one entry for each other spelling that the request has or had. Each entry contains a line feed, so it cannot
+ * equal a header value.
+ */
 export function aliasLinesOf(request: Fields, name: string): readonly string[] {
   const spellings = otherSpellings(request, name);
   if (spellings.length === 0) return spellings;

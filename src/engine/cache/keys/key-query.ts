@@ -7,7 +7,7 @@ import {
 import { type NameTest, nameTest } from '../../../shared/util/text/name-test.js';
 import { canonicalName, isSameName } from '../../../shared/formats/http/header-names.js';
 
-/** Matches a parameter's name as it was sent. Backends decode names, so escapes count neither there nor in the patterns. */
+/** Returns a test for raw parameter names. Backends decode names, so it ignores percent-encoding in names and patterns. */
 export function parameterTest(patterns: readonly string[]): NameTest {
   const tests = patterns.map(nameTest);
   const decodedTests = patterns.map((pattern): NameTest => {
@@ -42,15 +42,15 @@ export class QueryChoice {
   /** Returns `name=value` for each selected parameter as it was sent, in the same order for equivalent requests. */
   of(query: string): readonly string[] {
     const pairs = query.split('&').filter((pair) => pair !== '');
-    const rest = pairs.filter((pair) => !this.#tests.some((isMeant) => isMeant(nameOf(pair))));
+    const rest = pairs.filter((pair) => !this.#tests.some((matches) => matches(nameOf(pair))));
     if (!this.#isIncluding) return this.#isSorted ? sortedByName(rest) : rest;
-    // If a backend may take another parameter for a named one, their order decides which value it reads.
+    // The order is kept if a backend may confuse another parameter with a listed one, because it decides which value wins.
     if (rest.some((pair) => this.#resemblesName(pair)))
       return pairs.filter(
-        (pair) => this.#resemblesName(pair) || this.#tests.some((isMeant) => isMeant(nameOf(pair))),
+        (pair) => this.#resemblesName(pair) || this.#tests.some((matches) => matches(nameOf(pair))),
       );
     // Each named parameter is listed with all its values. The order of names in the request does not matter.
-    return this.#tests.flatMap((isMeant) => sortedByName(pairs.filter((pair) => isMeant(nameOf(pair)))));
+    return this.#tests.flatMap((matches) => sortedByName(pairs.filter((pair) => matches(nameOf(pair)))));
   }
 
   #resemblesName(pair: string): boolean {

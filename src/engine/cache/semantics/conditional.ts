@@ -69,10 +69,11 @@ export function isRangeCurrent(
 const STRONG_DATE_MS = 1000;
 
 /**
- * The validators with which a 304 proves that a stored response is current. A file can change again within the second of
- * its date. The validators of an error or a redirect say nothing about a file that has appeared since (RFC 9110 §13.2.1).
+ * Returns the validators that are safe for revalidation. A date from the same second as the response is not, because the
+ * file can change again within that second. Errors and redirects have none, because their validators say nothing about a
+ * file that has appeared since (RFC 9110 §13.2.1).
  */
-export function provingValidators(
+export function reliableValidators(
   stored: Validators & { readonly status: number },
 ): Omit<Validators, 'dateMs'> {
   const { status, etag, lastModified, dateMs } = stored;

@@ -81,11 +81,11 @@ export function markMiss(
 }
 
 const DENIAL = /fwd-status=(?:40[13]|30[12378])/;
-/** Cookie names come from the client, so only a few plain ones are repeated. */
+/** Cookie names come from the client, so the header shows only a few, and only those with safe characters. */
 const PLAIN_NAME = /^[\w.-]{1,64}$/;
 const MAX_COOKIE_NAMES = 4;
 
-/** Names the removed cookies as the likely cause of a denial or redirect. Analytics cookies admit nobody. */
+/** Lists the stripped cookies as the likely cause of a denial or redirect. Analytics cookies are never that cause. */
 function withStrippedCookies(result: CacheResult, request: Fields): CacheResult {
   if (!DENIAL.test(result.cacheStatus)) return result;
   const names = strippedCookieNamesOf(request).filter((name) => !isAnalyticsCookie(name));

@@ -36,7 +36,7 @@ import {
   usabilityOf,
 } from './usability.js';
 import type { Grounds, Permit, ResponseTerms } from './verdicts.js';
-import { provingValidators } from '../semantics/conditional.js';
+import { reliableValidators } from '../semantics/conditional.js';
 
 export type ServePermit = Permit<StoredObject>;
 
@@ -237,7 +237,7 @@ export function suits(request: ServingRequest, response: Description): boolean {
  */
 export function mayValidate(request: ServingRequest, response: Description): boolean {
   const { terms } = response;
-  const { etag, lastModified } = provingValidators(response);
+  const { etag, lastModified } = reliableValidators(response);
   if ((etag ?? lastModified) === undefined || isSuperseded(request, response)) return false;
   return terms.isAnonymous
     ? !isForOthers(request, response)

@@ -71,7 +71,7 @@ export class RangeTap extends FetchTap {
     if (head.status === 206) return this.#receivePart(exchange, head, arrival);
     if (this.#refusesChangedRange(head)) return this.#giveUp(exchange, head, 'status');
     if (!known || head.status !== 304) return super.receive(exchange, head, arrival);
-    if (!this.fetchesAgain(known, head)) this.#renew(known, arrival);
+    if (!this.refetchOnMismatch(known, head)) this.#renew(known, arrival);
     return INTERCEPT;
   }
 

@@ -27,7 +27,7 @@ const NAMED: ReadonlyMap<string, string> = new Map([
   ],
 ]);
 
-/** Whether a format has nginx's upstream variables. The facts for them are collected only then. */
+/** Whether a format has nginx's upstream variables. Backend attempts are recorded for the log only if it does. */
 export function logsUpstreams(format: string): boolean {
   return /%\{\w*upstream_\w+\}x/.test(NAMED.get(format.trim().toLowerCase()) ?? format);
 }

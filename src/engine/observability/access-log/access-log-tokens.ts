@@ -50,7 +50,7 @@ export function escaped(value: string): string {
   return NEEDS_ESCAPE.test(value) ? JSON.stringify(value).slice(1, -1) : value;
 }
 
-/** Parsers of nginx's log end a field at any quote, because nginx writes it, and all but printable ASCII, as `\xHH`. */
+/** Escapes quotes, backslashes and unprintable bytes as `\xHH`, as nginx does. Its log parsers end a field at any quote. */
 export function escapedLikeNginx(value: string): string {
   return value.replace(/[^ !#-[\]-~]/gu, (character) =>
     Buffer.from(character, character > '\xff' ? 'utf8' : 'latin1')

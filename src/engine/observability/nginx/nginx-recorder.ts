@@ -10,13 +10,13 @@ import {
   requestLengthOf,
 } from './nginx-variables.js';
 
-/** The most combinations of labels, in the process and in one batch. */
+/** The maximum number of label combinations. It applies to each batch, and to the totals of the process. */
 export const MAX_LABEL_SETS = 50_000;
 
 const SECONDS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 const BYTES = [10, 20, 30, 40, 50, 60, 70, 80, 90, 100];
 
-/** A histogram has, from `offset` in a row, a cell for each bound, one for `+Inf`, and one for the sum. */
+/** Each histogram starts at `offset` in a row. It has one cell for each bound, one for `+Inf`, and one for the sum. */
 export const HISTOGRAMS = {
   request_duration_seconds: { offset: 0, bounds: SECONDS, help: 'Time to serve a request' },
   response_duration_seconds: { offset: 13, bounds: SECONDS, help: 'Time until the backend has responded' },
@@ -27,7 +27,7 @@ export const ROW_LENGTH = 50;
 
 export type Histogram = (typeof HISTOGRAMS)[keyof typeof HISTOGRAMS];
 
-/** The methods of HTTP and WebDAV. Any other method is a client's text, and must not become a label. */
+/** Only the methods of HTTP and WebDAV become label values, because a client can send any text as a method. */
 const METHODS = [
   OTHERS,
   ...'GET POST HEAD PUT DELETE OPTIONS PATCH TRACE CONNECT'.split(' '),

@@ -69,13 +69,16 @@ function clientOf({ caller, request }: Exchange, header: string | undefined, see
   return identity === '' ? 0 : hashText(identity, seed);
 }
 
-/** A script such as `messages.php` may depend on a cookie, even if all observed clients got the same one. */
+/**
+ * Classifies by file extension, because a script such as `messages.php` may depend on a cookie even if all observed
+ * clients got the same response.
+ */
 function kindOf(method: string, path: string): PathSample['kind'] {
   if (method !== 'GET' && method !== 'HEAD') return 'other';
   return CODE_FILE.test(path) ? 'code' : IMAGE_FILE.test(path) ? 'image' : 'other';
 }
 
-/** The request header that would prevent storing under the recipe, which removes all cookies and inherits `bypass`. */
+/** Returns the request header that would prevent caching under `ASSET_CACHING`, which strips cookies and inherits `bypass`. */
 function personalHeaderOf(exchange: Exchange): string | undefined {
   const { policy, constantHeaders } = exchange.backend ?? {};
   const { fields } = exchange.request;

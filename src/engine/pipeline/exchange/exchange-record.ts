@@ -43,7 +43,7 @@ export interface ExchangeRecord extends ReceivedRequest {
   /** The endpoint of the last attempt. */
   readonly endpoint: UpstreamEndpoint | undefined;
   readonly attempts: number;
-  /** Only set if the observer `recordsAttempts`. */
+  /** The attempts are recorded only if the observer sets `recordsAttempts`. */
   readonly attemptRecords?: readonly AttemptRecord[] | undefined;
   /**
    * The status sent to the client. 0 if no response was started, as after an early disconnect, and 101 for a
@@ -78,7 +78,7 @@ export interface ExchangeRecord extends ReceivedRequest {
 export interface AttemptRecord {
   readonly endpoint: UpstreamEndpoint;
   readonly startedAt: number;
-  /** It is 0 if the attempt lasted as long as the exchange. */
+  /** The end time is 0 if the attempt lasted until the end of the exchange. */
   endedAt: number;
   /** The backend's status, or the gateway's for a failure. It is 0 if the client left first. */
   status: number;

@@ -229,7 +229,7 @@ export interface Exchange extends PipelineExchange, Omit<ExchangeRecord, keyof P
   queryHash?: number | undefined;
   /** The observer through which the cache copies the backend's response, before the client gets it. */
   tap: ResponseTap | undefined;
-  /** Set only while `advise` observes. It reads the backend's response before the tap; `head` comes with the first chunk. */
+  /** This callback is set only while `advise` samples traffic. It runs before the tap, and gets `head` with the first chunk. */
   observeResponse?: ((chunk: BodyChunk, head?: ResponseHead) => void) | undefined;
 
   /** Sends the request to the backend. The cache calls it for a request that it had taken over (`TAKEN`). */

@@ -42,12 +42,12 @@ export class SessionAffinity implements Affinity {
     const { endpoint, backend } = exchange;
     if (!backend?.upstream) return;
     const nowMs = this.#options.now();
-    const known = this.#sessionOf(exchange);
-    if (!endpoint && this.#mayEndOtherSession(exchange, known)) return;
-    const target = sessionTarget(backendNameOf(backend.upstream.key), endpoint, known);
-    const isKept = known?.upstream === target.upstream && known.endpoint === target.endpoint;
-    if (isKept && !needsRenewal(this.#options.persistence, known, nowMs)) return;
-    const createdAtMs = known?.createdAtMs ?? nowMs;
+    const current = this.#sessionOf(exchange);
+    if (!endpoint && this.#mayEndOtherSession(exchange, current)) return;
+    const target = sessionTarget(backendNameOf(backend.upstream.key), endpoint, current);
+    const isKept = current?.upstream === target.upstream && current.endpoint === target.endpoint;
+    if (isKept && !needsRenewal(this.#options.persistence, current, nowMs)) return;
+    const createdAtMs = current?.createdAtMs ?? nowMs;
     const { rule, identity } = this.#options;
     const session = { rule, ...(identity && { id: identity.id }), ...target, createdAtMs, usedAtMs: nowMs };
     this.#setToken(exchange, head, session);
@@ -69,9 +69,9 @@ export class SessionAffinity implements Affinity {
    * Rules can have the same cookie or header name. A cache hit sets a token only if the request has none, or one of this
    * rule, so that it never ends the session of another rule.
    */
-  #mayEndOtherSession(exchange: StepExchange, known: Session | undefined): boolean {
-    if (known)
-      return !this.#backendOf(known) && hasBackend(this.#sharingRules, backendPortOf(known.upstream));
+  #mayEndOtherSession(exchange: StepExchange, current: Session | undefined): boolean {
+    if (current)
+      return !this.#backendOf(current) && hasBackend(this.#sharingRules, backendPortOf(current.upstream));
     const token = this.#tokenOf(exchange) ?? '';
     return token === '' ? mayWithholdCookie(this.#options.persistence, exchange) : !this.#open(token);
   }
@@ -129,10 +129,10 @@ export function hasBackend(rules: readonly HttpRule[], port: string): boolean {
 function sessionTarget(
   upstream: string,
   endpoint: StepExchange['endpoint'],
-  known: Session | undefined,
+  current: Session | undefined,
 ): Pick<Session, 'upstream' | 'endpoint'> {
   if (endpoint) return { upstream, endpoint: addressOf(endpoint) };
-  return { upstream, endpoint: known?.upstream === upstream ? known.endpoint : '' };
+  return { upstream, endpoint: current?.upstream === upstream ? current.endpoint : '' };
 }
 
 export function isOver(

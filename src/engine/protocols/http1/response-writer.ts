@@ -61,7 +61,7 @@ export class ResponseWriter {
   close = false;
   /** How the end of the body is signalled. */
   framing: Framing = FRAMING_NONE;
-  /** These two implement `WrittenBytes`. */
+  /** `headBytes` and `bodyBytes` implement `WrittenBytes`. */
   headBytes = 0;
   bodyBytes = 0;
   readonly #worker: Http1Worker;

@@ -103,7 +103,7 @@ export class DatagramListener implements DatagramHandler {
     { listener: { settings }, stream: destination }: DatagramRuntime,
   ): DatagramSession | undefined {
     const { transport, wheel, counts, upstreams } = this.#services;
-    // Replies need the address as the socket has reported it.
+    // `client` keeps the IPv4-mapped form of the address, because the socket needs that form for replies.
     const address = withoutMapping(client.address);
     const peer = { listener: this.#listener, remoteAddress: address };
     if (isDenied(destination, peer)) return undefined;

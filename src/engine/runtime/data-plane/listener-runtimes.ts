@@ -118,10 +118,10 @@ export class ListenerRuntimes {
   }
 }
 
-/** A resumed session has no intermediate certificates, so it could outlive the revocation of one. */
+/** Disables session resumption if there are CRLs. A resumed session has no intermediate certificates to check against them. */
 function parametersOf({ clientValidation, parameters }: ServerTls): ServerTls['parameters'] {
-  const isRevoking = clientValidation?.mode === 'require' && clientValidation.revocations;
-  return isRevoking ? { ...parameters, resumesSessions: false } : parameters;
+  const checksRevocation = clientValidation?.mode === 'require' && clientValidation.revocations;
+  return checksRevocation ? { ...parameters, resumesSessions: false } : parameters;
 }
 
 function runtimeOf(listener: Listener, servers: readonly TlsServer[]): ListenerRuntime {

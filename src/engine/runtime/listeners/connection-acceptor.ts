@@ -378,7 +378,7 @@ class TlsGreeting extends Timer implements ConnectionHandler, Evictable {
     this.#fail('tls-handshake-timeout');
   }
 
-  /** A client can prolong its handshake until after its revocation, so the current lists apply. */
+  /** The current CRLs apply, because a client can prolong its handshake until after its certificate is revoked. */
   #refusesRevoked(): boolean {
     if (!this.#chosen?.server.tls?.clientValidation) return false;
     const runtime = this.#services.runtime(this.#runtime.listener.key) ?? this.#runtime;

@@ -138,7 +138,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
     return this.#exclusive(() => this.#apply(configuration));
   }
 
-  /** It changes before the first request of a new revision begins. */
+  /** The configuration being served. It changes before the first request of a new revision begins. */
   get configuration(): ProxyConfiguration {
     return this.#serving;
   }
@@ -187,7 +187,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
     return (await Promise.allSettled(this.callEach(MISSES, undefined))).flatMap(fulfilled).flat();
   }
 
-  /** One promise for each worker, so that a slow or lost worker does not hold up the results of the others. */
+  /** Returns one promise for each worker, so that a slow or lost worker does not delay the results of the others. */
   callEach<Value, Result>(method: ThreadMethod<Value, Result>, value: NoInfer<Value>): Promise<Result>[] {
     return this.#liveWorkers().map((worker) => worker.call(method, value));
   }

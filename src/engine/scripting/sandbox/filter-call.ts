@@ -299,14 +299,14 @@ export class FilterCall implements MessageHost {
 
   #identityProblem(name: string): string | undefined {
     const { rule, caller, listenerGuards, context } = this.#subject;
-    const spelled = canonicalName(name);
-    const isOwned =
-      isForged(spelled, false) ||
-      FORWARDING.test(spelled) ||
-      spelled === canonicalName(context?.settings.clientAddressHeader ?? '') ||
+    const canonical = canonicalName(name);
+    const isSetByGateway =
+      isForged(canonical, false) ||
+      FORWARDING.test(canonical) ||
+      canonical === canonicalName(context?.settings.clientAddressHeader ?? '') ||
       [rule?.guards, listenerGuards].some((guards) => guards?.isIdentityHeader(name)) ||
-      caller?.identity.some((text, index) => index % 2 === 0 && canonicalName(text) === spelled) === true;
-    return isOwned ? `only the gateway can set ${name}, because backends trust it` : undefined;
+      caller?.identity.some((text, index) => index % 2 === 0 && canonicalName(text) === canonical) === true;
+    return isSetByGateway ? `only the gateway can set ${name}, because backends trust it` : undefined;
   }
 
   #responseHeaders(operation: number, name: string, value: string): string | undefined {

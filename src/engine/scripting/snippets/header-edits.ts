@@ -32,7 +32,7 @@ export function mediaTypeOf(fields: Fields): string {
   return trimOws(fields.get('content-type')?.split(';', 1)[0] ?? '').toLowerCase();
 }
 
-/** Applies `more_set_headers` and its relatives, one after the other. A request has the `status` 0. */
+/** Applies `more_set_headers` and the related directives in order. `status` is 0 for a request. */
 export function editHeaders(
   fields: Fields,
   edits: readonly HeaderEdit[],

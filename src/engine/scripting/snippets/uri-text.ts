@@ -12,7 +12,7 @@ export function decodeEscapes(path: string): string {
   return path.replace(/%([\da-f]{2})/gi, (_, hex: string) => String.fromCharCode(parseInt(hex, 16)));
 }
 
-/** Whether a snippet must not send the decoded path `uri`, which it has built from the decoded path `received`. */
+/** Whether a rewrite from `received` to `uri` gives a relative path or a dot segment. Both paths are decoded. */
 export function isUnsafeRewrite(uri: string, received: string): boolean {
   return (
     !uri.startsWith('/') ||

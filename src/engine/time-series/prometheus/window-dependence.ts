@@ -47,7 +47,7 @@ function dependenceOf(words: readonly Word[]): WindowDependence {
   let lookaheadMs = 0;
   let pinnedMs: number | undefined;
   for (const [index, word] of words.entries()) {
-    // The reason appears in a header, and the exception reduces it to ASCII.
+    // The reason appears in a header, so `NotSplittable` reduces it to ASCII.
     if (isUnknown(words, index)) throw new NotSplittable(`function-${word.text.slice(0, 50)}`);
     if (word.text === '@') {
       const time = signedNumber(words, index + 1);

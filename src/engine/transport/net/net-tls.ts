@@ -57,10 +57,10 @@ export class NetTls {
       if (owner.closed) return;
       const described = socket.getPeerCertificate(true);
       // Without a certificate, the description is an empty object.
-      const own = 'raw' in described ? peerCertificateOf(new X509Certificate(described.raw)) : undefined;
-      const refusal = clientRefusal(socket, own);
-      const peer = own && {
-        ...own,
+      const leaf = 'raw' in described ? peerCertificateOf(new X509Certificate(described.raw)) : undefined;
+      const refusal = clientRefusal(socket, leaf);
+      const peer = leaf && {
+        ...leaf,
         issuers: shownIssuers(described, refusal === undefined, () => socket.getPeerX509Certificate()),
       };
       tls.#evaluated(peer, clientCertificate === 'require' ? refusal : undefined);
@@ -74,7 +74,7 @@ export class NetTls {
     { options, sessions }: { readonly options: ClientTlsOptions; readonly sessions: ClientSessions },
   ): NetTls {
     const { context, serverName, alpn, sessionKey, isUnverified = false } = options;
-    const known = sessions.get(context, sessionKey);
+    const cached = sessions.get(context, sessionKey);
     const socket = connect({
       socket: raw,
       secureContext: context,
@@ -83,7 +83,7 @@ export class NetTls {
       checkServerIdentity: () => undefined,
       ...(isIP(serverName) === 0 ? { servername: serverName } : {}),
       ...(alpn.length === 0 ? {} : { ALPNProtocols: [...alpn] }),
-      ...(known === undefined ? {} : { session: known.session }),
+      ...(cached === undefined ? {} : { session: cached.session }),
     });
     const tls = new NetTls(socket, owner);
     // Node holds a session back until the handshake is verified, which includes the refusal below.
@@ -95,7 +95,7 @@ export class NetTls {
       if (owner.closed) return;
       // Node removes the leaf from the chain that it returns, so this call works only once.
       const sent = socket.isSessionReused() ? undefined : socket.getPeerX509Certificate();
-      const peer = socket.isSessionReused() ? known?.peer : sent && peerCertificateOf(sent);
+      const peer = socket.isSessionReused() ? cached?.peer : sent && peerCertificateOf(sent);
       const refusal = isUnverified ? undefined : identityRefusal(peer, options);
       if (refusal !== undefined) sessions.drop(context, sessionKey);
       tls.#evaluated(peer, refusal);

@@ -5,11 +5,11 @@ import { fromDer, toDer } from './peer-certificate.js';
 import { Certificates } from './pem.js';
 
 export const PARTIAL_CHAIN = 0x80000;
-/** nginx reports this error of OpenSSL as the next one, which backends may look for. */
+/** nginx reports `NO_LOCAL_ISSUER` as `UNVERIFIED_LEAF`, and backends may look for that text. */
 const NO_LOCAL_ISSUER = 20;
 const UNVERIFIED_LEAF = 21;
 
-const unused = new FinalizationRegistry<number>((store) => loadOpenSsl().c.X509_STORE_free(store));
+const finalizer = new FinalizationRegistry<number>((store) => loadOpenSsl().c.X509_STORE_free(store));
 
 export interface VerifiedChain {
   /** The DER certificates from the client's to the trust anchor. */
@@ -28,14 +28,14 @@ export class TrustStore {
     const openssl = this.#openssl;
     const { c } = openssl;
     openssl.check(this.#store, 'CA bundle');
-    unused.register(this, this.#store);
+    finalizer.register(this, this.#store);
     c.ERR_clear_error();
     if (needsPartialChains(caBundle)) c.X509_STORE_set_flags(this.#store, PARTIAL_CHAIN);
     for (const certificate of new Certificates(openssl, certificatesOf(caBundle).join('')).pointers)
       openssl.check(c.X509_STORE_add_cert(this.#store, certificate), 'CA bundle');
   }
 
-  /** The chain of a client that the handshake has verified, and so has passed the listener's security level. */
+  /** Returns the chain of a client that the handshake has verified. The security level was already checked there. */
   chainOf(peer: PeerCertificate): VerifiedChain | string {
     return this.verify(peer, 0);
   }
@@ -68,7 +68,7 @@ export class TrustStore {
       c.X509_STORE_CTX_free(context);
       c.OPENSSL_sk_free(stack);
       for (const certificate of certificates) c.X509_free(certificate);
-      // Node shares the error queue, and would take a leftover for the failure of a connection.
+      // Node shares OpenSSL's error queue, and would mistake a leftover error for the failure of a connection.
       c.ERR_clear_error();
     }
   }

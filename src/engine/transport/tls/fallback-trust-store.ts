@@ -16,7 +16,7 @@ import type { PeerCertificate } from '../transport.js';
 const require = createRequire(import.meta.url);
 
 /** `clientAuth` of RFC 5280 section 4.2.1.12. */
-const FOR_CLIENTS = '1.3.6.1.5.5.7.3.2';
+const CLIENT_AUTH = '1.3.6.1.5.5.7.3.2';
 /** This limit on the certificates that a client sends bounds the signature checks. */
 const MAX_ISSUERS = 16;
 const UNVERIFIED = 'unable to verify the first certificate';
@@ -101,10 +101,10 @@ function pathProblem(path: Path): string | undefined {
 /** A server certificate must not be accepted as a client certificate of the same CA. */
 function usageProblem({ keyUsage }: X509Certificate): string | undefined {
   const uses = keyUsage as readonly string[] | undefined;
-  return uses && !uses.includes(FOR_CLIENTS) ? 'unsupported certificate purpose' : undefined;
+  return uses && !uses.includes(CLIENT_AUTH) ? 'unsupported certificate purpose' : undefined;
 }
 
-/** Checks what CAs demand of the certificates below them. A lone CA is exempt, because the policy's owner chose it. */
+/** Checks the constraints that CAs put on the certificates below them. A single CA is exempt, because the policy names it. */
 function constraintProblem(issuers: readonly X509Certificate[]): string | undefined {
   if (issuers.length <= 1) return undefined;
   const types = x509();

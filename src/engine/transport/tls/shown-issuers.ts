@@ -8,17 +8,17 @@ export interface DescribedCertificate {
 }
 
 /**
- * The unverified certificates that a client sent after its own, as DER, followed by their issuers among the listener's
- * CAs. Node's description follows one path, and can miss the one that the handshake has verified. Only then is `sent`
- * called, because Node never frees the certificates that it returns.
+ * Returns the unverified certificates that a client sent after its leaf, as DER, followed by their issuers among the
+ * listener's CAs. Node's description follows only one path, which may not be the verified one. `readChain` is called
+ * only in that case, because it leaks the certificates that it returns.
  */
 export function shownIssuers(
   described: DescribedCertificate,
   isVerified: boolean,
-  sent: () => X509Certificate | undefined,
+  readChain: () => X509Certificate | undefined,
 ): readonly Buffer[] {
   const path = issuersOf(described);
-  const leaf = isVerified && !reachesRoot(described) ? sent() : undefined;
+  const leaf = isVerified && !reachesRoot(described) ? readChain() : undefined;
   const issuers = leaf ? issuersOf(leaf) : [];
   return [...issuers, ...path.filter((der) => !issuers.some((one) => one.equals(der)))];
 }

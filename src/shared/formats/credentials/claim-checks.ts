@@ -21,7 +21,7 @@ export function unrestrictedClaims(required: readonly Requirement[] = []): reado
   return [...names].filter((name) => COMMON_CLAIMS.has(name) && !hasValues(required, name));
 }
 
-/** Whether a claim other than `exp` is required. That one only refuses tokens that never expire. */
+/** Whether a claim other than `exp` is required. Requiring `exp` only rejects tokens that never expire. */
 export function restrictsByClaim(required: readonly Requirement[] = []): boolean {
   return required.some(({ claim }) => claim !== 'exp');
 }

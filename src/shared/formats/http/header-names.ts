@@ -1,7 +1,7 @@
 /**
  * Decides whether two header names are the same. Backends that read headers as CGI variables (RFC 3875 section 4.1.18)
- * turn `X-User`, `X_User` and `X.User` into `HTTP_X_USER`. Case therefore does not count, and neither does which
- * character other than a letter or digit separates the words.
+ * turn `X-User`, `X_User` and `X.User` into `HTTP_X_USER`. The comparison therefore ignores case, and treats every
+ * character other than a letter or digit as a hyphen.
  */
 
 const OTHER_SEPARATOR = /[^A-Za-z\d-]/;

@@ -45,7 +45,7 @@ export function parameterNameOf(pair: string): string {
 }
 
 /**
- * Whether a backend may take a decoded name for `wanted`. PHP reads `user.id` and `user_id[]` as `user_id`, and ASP.NET
+ * Whether a backend may read a decoded name as `wanted`. PHP reads `user.id` and `user_id[]` as `user_id`, and ASP.NET
  * ignores case.
  */
 export function mayBeReadAsVariable(name: string, wanted: string): boolean {

@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 
-/** A distinguished name as RFC 4514 writes it, last part first, from the lines that Node gives. Node gives undefined for an empty name. */
+/** Converts Node's lines to a distinguished name of RFC 4514, last part first. Node returns undefined for an empty name. */
 export function distinguishedName(lines = ''): string {
   return lines
     .split('\n')

@@ -14,7 +14,7 @@ export interface RevocationList {
   readonly der: SharedArrayBuffer;
   /** The number of revoked certificates. */
   readonly entries: number;
-  /** Their serial numbers, sorted, and padded with zeros to one length. */
+  /** The revoked serial numbers, sorted and padded with zeros to the same length. */
   readonly serialNumbers: SharedArrayBuffer;
   readonly thisUpdateMs: number;
   readonly nextUpdateMs: number;
@@ -34,7 +34,7 @@ const NOT_A_LIST = 'is not a PEM-encoded CRL';
 const [INTEGER, SEQUENCE, UTC_TIME, GENERALIZED_TIME, TAGGED] = [0x02, 0x30, 0x17, 0x18, 0xa0];
 const [USERS_ONLY, AUTHORITIES_ONLY] = [0x81, 0x82];
 const [DELTA, DISTRIBUTION_POINT, AUTHORITY_KEY] = ['0603551d1b', '0603551d1c', '0603551d23'];
-const NOTHING: Buffer = Buffer.alloc(0);
+const EMPTY: Buffer = Buffer.alloc(0);
 
 /** The hash of a signature algorithm, by the object identifiers of RSA, ECDSA, DSA and the parameters of RSA-PSS. */
 const HASHES = Object.entries({
@@ -59,11 +59,11 @@ function readLists(pem: string): Revocations {
   const lists: RevocationList[] = [];
   let problem = blocks.length === 0 ? NOT_A_LIST : undefined;
   if (blocks.length > MAX_LISTS) problem = 'has more than 1,000 CRLs';
-  let room = MAX_ENTRIES;
+  let maxEntries = MAX_ENTRIES;
   for (const block of blocks.slice(0, MAX_LISTS)) {
     try {
-      const list = readList(Buffer.from(block.split('-', 1).join(), 'base64'), room);
-      room -= list.entries;
+      const list = readList(Buffer.from(block.split('-', 1).join(), 'base64'), maxEntries);
+      maxEntries -= list.entries;
       lists.push(list);
     } catch (error) {
       problem ??= messageOf(error);
@@ -72,14 +72,14 @@ function readLists(pem: string): Revocations {
   return { lists, ...(problem !== undefined && { problem }) };
 }
 
-function readList(der: Buffer, room: number): RevocationList {
+function readList(der: Buffer, maxEntries: number): RevocationList {
   const { thisUpdate, nextUpdate, revoked, signature } = fieldsOf(der);
   if (signature.length === 0) throw new Error(NOT_A_LIST);
   const numbers: string[] = [];
   for (const entry of elementsOf(revoked)) {
-    const [number = NOTHING] = elementsOf(entry);
+    const [number = EMPTY] = elementsOf(entry);
     if (number[0] !== INTEGER || number.length > MAX_SERIAL_BYTES) throw new Error(NOT_A_LIST);
-    if (numbers.push(contentOf(number).toString('latin1')) > room)
+    if (numbers.push(contentOf(number).toString('latin1')) > maxEntries)
       throw new Error('has more than 250,000 entries; remove the expired certificates');
   }
   const width = numbers.reduce((most, { length }) => Math.max(most, length), 0);
@@ -101,23 +101,23 @@ export function toPem({ der }: RevocationList): string {
   return `-----BEGIN X509 CRL-----\n${lines}-----END X509 CRL-----\n`;
 }
 
-const signers = new BoundedMap<boolean>(10_000);
+const signatureChecks = new BoundedMap<boolean>(10_000);
 
-/** The lists that have the name and the signature of a CA. */
+/** Returns the lists that a CA has issued and signed. */
 export function listsOf(
   issuer: X509Certificate,
   lists: readonly RevocationList[],
 ): readonly RevocationList[] {
   return lists.filter((list) => {
     const key = list.digest + issuer.fingerprint256;
-    return signers.get(key) ?? signers.getOrAdd(key, isSignedBy(issuer, Buffer.from(list.der)));
+    return signatureChecks.get(key) ?? signatureChecks.getOrAdd(key, isSignedBy(issuer, Buffer.from(list.der)));
   });
 }
 
 function isSignedBy(certificate: X509Certificate, der: Buffer): boolean {
   try {
     const { issuer, signed, algorithm, signature } = fieldsOf(der);
-    const [, , , , subject = NOTHING] = certificateFieldsOf(certificate);
+    const [, , , , subject = EMPTY] = certificateFieldsOf(certificate);
     const identifiers = algorithm.toString('hex');
     const [name = null] = HASHES.find(([, pattern]) => pattern.test(identifiers)) ?? [];
     const padding = identifiers.includes(RSA_PSS) ? constants.RSA_PKCS1_PSS_PADDING : undefined;
@@ -135,7 +135,7 @@ function isSignedBy(certificate: X509Certificate, der: Buffer): boolean {
 export function revokes({ serialNumbers, entries }: RevocationList, certificate: X509Certificate): boolean {
   const sorted = Buffer.from(serialNumbers);
   const width = sorted.length / entries;
-  const [number = NOTHING] = certificateFieldsOf(certificate);
+  const [number = EMPTY] = certificateFieldsOf(certificate);
   const wanted = contentOf(number).toString('latin1').padStart(width, '\0');
   for (let [low, high] = [0, entries]; low < high;) {
     const middle = (low + high) >>> 1;
@@ -147,14 +147,17 @@ export function revokes({ serialNumbers, entries }: RevocationList, certificate:
   return false;
 }
 
-/** A list with another scope, or with an unknown critical extension, says nothing about a certificate (section 6.3.3). */
+/**
+ * Whether a list applies to a certificate. It does not if it has another scope or an unknown critical extension (section
+ * 6.3.3).
+ */
 export function covers({ der }: RevocationList, certificate: X509Certificate): boolean {
   return [...elementsOf(fieldsOf(Buffer.from(der)).extensions)].every((extension) => {
-    const [identifier = NOTHING, ...rest] = elementsOf(extension);
+    const [identifier = EMPTY, ...rest] = elementsOf(extension);
     const id = identifier.toString('hex');
     const isCritical = rest.length > 1;
     if (id !== DISTRIBUTION_POINT) return !isCritical || id === DELTA || id === AUTHORITY_KEY;
-    return [...elementsOf(contentOf(rest.at(-1) ?? NOTHING))].every((field) =>
+    return [...elementsOf(contentOf(rest.at(-1) ?? EMPTY))].every((field) =>
       field[0] === TAGGED
         ? [...elementsOf(contentOf(field))].some((name) => certificate.raw.includes(name))
         : field[0] === (certificate.ca ? AUTHORITIES_ONLY : USERS_ONLY),
@@ -167,19 +170,19 @@ type ListFields = Readonly<
 > & { readonly nextUpdate: Buffer | undefined };
 
 function fieldsOf(der: Buffer): ListFields {
-  const [signed = NOTHING, algorithm = NOTHING, signature = NOTHING] = elementsOf(der);
-  const [, issuer = NOTHING, thisUpdate = NOTHING, ...rest] = [...elementsOf(signed)].filter(
+  const [signed = EMPTY, algorithm = EMPTY, signature = EMPTY] = elementsOf(der);
+  const [, issuer = EMPTY, thisUpdate = EMPTY, ...rest] = [...elementsOf(signed)].filter(
     ([tag]) => tag !== INTEGER,
   );
   const nextUpdate = rest.find(([tag]) => tag === UTC_TIME || tag === GENERALIZED_TIME);
-  const revoked = rest.find(([tag]) => tag === SEQUENCE) ?? NOTHING;
-  const extensions = contentOf(rest.find(([tag]) => tag === TAGGED) ?? NOTHING);
+  const revoked = rest.find(([tag]) => tag === SEQUENCE) ?? EMPTY;
+  const extensions = contentOf(rest.find(([tag]) => tag === TAGGED) ?? EMPTY);
   return { signed, algorithm, signature, issuer, thisUpdate, nextUpdate, revoked, extensions };
 }
 
 /** The serial number, signature algorithm, issuer, validity and subject, followed by the other fields. */
 function certificateFieldsOf({ raw }: X509Certificate): readonly Buffer[] {
-  const [signed = NOTHING] = elementsOf(raw);
+  const [signed = EMPTY] = elementsOf(raw);
   return [...elementsOf(signed)].filter(([tag]) => tag !== TAGGED);
 }
 

@@ -34,8 +34,8 @@ class ServerIdentity {
   }
 
   /**
-   * Returns false if a server does not disclose its run ID, or the ACL denies the check. An idle client of a cluster does not
-   * notice a failover, so it reads the list of primaries again before it contradicts the record.
+   * Returns false if a server does not disclose its run ID, or the ACL denies the check. An idle cluster client does not
+   * notice a failover, so the list of primaries is refreshed before a change is reported.
    */
   async hasChanged(isRefreshed = false): Promise<boolean> {
     const ids = await this.#runIds();

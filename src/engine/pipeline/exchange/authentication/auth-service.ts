@@ -81,7 +81,7 @@ export function serviceUserOf(
 }
 
 /**
- * Keeps from the backend whatever could replace a header that a service checks: another spelling, or a trailer.
+ * Removes the other spellings and trailers that could override, at the backend, a header that the service checks.
  *
  * @param names the headers that the service gets. Default: all.
  */

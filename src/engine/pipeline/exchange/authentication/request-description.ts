@@ -57,7 +57,7 @@ export function describeRequest(fields: Fields, request: RoutedRequest, names: r
   );
 }
 
-/** Corrects the describing headers that were copied from the client's request. A value that a step has set stays. */
+/** Overwrites the headers of `DESCRIPTIONS` that were copied from the client's request. Values that a step has set stay. */
 export function correctDescription(fields: Fields, exchange: StepExchange): void {
   const { replacedNames } = exchange.request.fields;
   const copied = new Set<string>();
@@ -66,6 +66,6 @@ export function correctDescription(fields: Fields, exchange: StepExchange): void
     if (DESCRIPTIONS.has(canonical) && replacedNames?.includes(name) !== true) copied.add(canonical);
   });
   describeRequest(fields, exchange, [...copied]);
-  // The routed request has no prefix.
+  // The gateway routes by the whole path, so a prefix from the client would describe a different URL.
   if (replacedNames?.includes(PREFIX) !== true) fields.remove(PREFIX);
 }

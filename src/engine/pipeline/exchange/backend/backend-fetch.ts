@@ -230,7 +230,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     return (this.attempt = attempt);
   }
 
-  /** `failureStatus` counts only if the backend has sent no status. */
+  /** `failureStatus` is recorded only if the backend has sent no status. */
   #endRecord(failureStatus = 0): void {
     if (!this.#record) return;
     this.#record.endedAt = performance.now();

@@ -50,7 +50,7 @@ export interface DownstreamContext {
   addForwarded(fields: Fields, authority: string): void;
 }
 
-/** The bytes of a response that a codec has been given, after compression and without the framing of the body. */
+/** The size of a response as the codec writes it: after compression, and without the framing of the body. */
 export interface WrittenBytes {
   readonly headBytes: number;
   readonly bodyBytes: number;

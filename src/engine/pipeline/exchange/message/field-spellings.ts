@@ -21,8 +21,8 @@ export function otherSpellings(fields: Fields, name: string): readonly string[] 
 function hyphenatedSpelling(fields: Fields, name: string): readonly string[] {
   if (!isAlias(name)) return NONE;
   const canonical = canonicalName(name);
-  const isOwned = isForged(canonical, false) || canonical === 'content-length' || canonical === 'cdn-loop';
-  return isOwned || fields.replacedNames?.includes(canonical) === true ? NONE : [canonical];
+  const isSetByGateway = isForged(canonical, false) || canonical === 'content-length' || canonical === 'cdn-loop';
+  return isSetByGateway || fields.replacedNames?.includes(canonical) === true ? NONE : [canonical];
 }
 
 /** Returns the values of every spelling, those of `name` first. */
@@ -53,8 +53,9 @@ export function setEverySpelling(fields: Fields, headers: readonly (readonly [st
 }
 
 /**
- * Records that a step decides by exactly this header. The backend then gets neither its other spellings nor a trailer of
- * that name. The step must not read those spellings instead, because a proxy in front may vouch for this one alone.
+ * Records that a step's decision depends on this exact header name. The backend then gets neither its other spellings
+ * nor a trailer of that name. Steps must not fall back to those spellings, because a proxy in front may sanitize only
+ * this one.
  */
 export function guardHeader(fields: Fields, name: string): void {
   (fields.guardedNames ??= new Set()).add(name);

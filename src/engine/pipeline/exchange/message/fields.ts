@@ -17,7 +17,7 @@ import { checkRoom } from '../../../transport/copy-bytes.js';
 export interface Fields {
   /** The request headers that steps have set or removed, even if the client did not send them. */
   replacedNames: string[] | undefined;
-  /** The other request headers that steps have decided by. See `guardHeader` and `guardTrailers`. */
+  /** The request headers on which the decisions of steps depend. See `guardHeader` and `guardTrailers`. */
   guardedNames: Set<string | TrailerTest> | undefined;
   /** The first value, or undefined. */
   get(name: string): string | undefined;
@@ -337,7 +337,7 @@ export class FieldList implements Fields {
     return copy.withRecordsOf(this, this.receivedUnusualNames);
   }
 
-  /** Completes a copy of `source` with what its codec and the steps have recorded about names. */
+  /** Copies the unusual, replaced and guarded names of `source` into this list. */
   withRecordsOf(source: Fields, unusualNames: readonly string[] | undefined): this {
     this.receivedUnusualNames = unusualNames;
     this.replacedNames = source.replacedNames?.slice();

@@ -1,6 +1,6 @@
 /**
- * A request trailer cannot carry what a header could not, because some servers merge trailers into the headers. Steps
- * record the names that they replace or decide by, and the trailers with those names are dropped here.
+ * Filters request trailers, because some servers merge trailers into the headers. Steps record the names of the headers
+ * that they replace or check, and trailers with those names are dropped here.
  */
 import { canonicalName, isSameName } from '../../../../shared/formats/http/header-names.js';
 import { isForged } from '../../../base/http/known-fields.js';
@@ -11,7 +11,7 @@ import { valuesOfEverySpelling } from './field-spellings.js';
 /** RFC 9530, its predecessors, and the trailers of S3 uploads. */
 const CHECKSUM = /^(?:(?:content-|repr-)?digest|content-md5|x-amz-(?:checksum-[a-z\d]+|trailer-signature))$/;
 
-/** Matches the trailers to drop if a step chooses names at run time, so that any name may be guarded. */
+/** Matches every trailer except checksums. A step uses this test if it chooses header names at run time. */
 export function isNotChecksum(name: string): boolean {
   return !CHECKSUM.test(name);
 }
