@@ -1,5 +1,5 @@
 import type { TrafficCounts } from '../../src/operations/management/api/traffic.js';
-import { DURATION_BUCKETS } from '../../src/shared/telemetry/duration-buckets.js';
+import { DURATION_BUCKETS } from '../../src/shared/telemetry/traffic-counters.js';
 
 const COMPACT = new Intl.NumberFormat('en', { notation: 'compact', maximumSignificantDigits: 3 });
 

@@ -2,7 +2,7 @@
 import { hash, randomBytes } from 'node:crypto';
 
 import { randomId, Sealer, type Session } from '../../src/controls/authentication/oidc/session.js';
-import { SESSION_KEYS } from '../../src/engine/runtime/data-plane/process-keys.js';
+import { SESSION_KEYS } from '../../src/engine/runtime/data-plane/topics.js';
 import { Signer } from '../../src/engine/pipeline/filters/signer.js';
 import type { BusNode } from '../../src/engine/base/threads/message-bus.js';
 import { SecretBytes } from '../../src/shared/util/secret-bytes.js';

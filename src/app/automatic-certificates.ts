@@ -13,7 +13,7 @@ import type { IssuedCertificate } from '../control-plane/acme/issued-certificate
 import type { PassOutcome } from '../control-plane/aggregation/control-pass.js';
 import { CHALLENGE_PREFIX } from '../control-plane/apis/ingress/implied-names.js';
 import { TOKENS } from '../control-plane/tokens.js';
-import { ACME_CHALLENGES } from '../engine/runtime/data-plane/acme-challenges.js';
+import { ACME_CHALLENGES } from '../engine/runtime/data-plane/topics.js';
 import { ACME_KEY_PREFIX } from '../shared/ir/tls.js';
 import { METRICS } from '../shared/telemetry/metrics-catalog.js';
 import { registerAtScrape } from '../shared/telemetry/scraped-metric.js';

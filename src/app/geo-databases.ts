@@ -3,7 +3,7 @@ import { open } from 'node:fs/promises';
 import { concatMap, merge, type Subscription, map } from 'rxjs';
 
 import type { GeoContents } from '../engine/pipeline/exchange/client-address/client-location.js';
-import { GEO_CONTENTS } from '../engine/runtime/data-plane/geo-contents.js';
+import { GEO_CONTENTS } from '../engine/runtime/data-plane/topics.js';
 import type { MessageBus } from '../engine/base/threads/message-bus.js';
 import type { GeoOptions } from '../options/sections/geoip.js';
 import { GeoReader } from '../shared/formats/network/geo-reader.js';

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 
 import { combineLatest, interval, type Observable, of, startWith, Subscription } from 'rxjs';
 
-import { SESSION_KEYS, TICKET_KEYS } from '../../engine/runtime/data-plane/process-keys.js';
+import { SESSION_KEYS, TICKET_KEYS } from '../../engine/runtime/data-plane/topics.js';
 import type { MessageBus } from '../../engine/base/threads/message-bus.js';
 import { TICKET_KEY_BYTES } from '../../engine/transport/tls/server-context.js';
 import type { SharedKeys } from '../kube/keys/key-secret.js';

@@ -1,4 +1,5 @@
 import type { ControlServices } from '../../engine/pipeline/access/compiled-control.js';
+import type { Fields } from '../../engine/pipeline/exchange/message/fields.js';
 import type { Revealed } from '../../shared/util/revealed.js';
 import type { IpAcl } from '../ip-acl/config.js';
 import type { Identification } from './config.js';
@@ -32,4 +33,13 @@ export interface MethodServices extends ControlServices {
 export function usersOf(json: string): ReadonlyMap<string, string> {
   const users: unknown = JSON.parse(json);
   return new Map(Object.entries(users ?? {}).map(([user, stored]) => [user, String(stored)]));
+}
+
+/**
+ * The value of a header that may occur only once. With two, the backend could use the one that was not
+ * checked.
+ */
+export function onlyValue(fields: Fields, name: string): string | undefined {
+  const values = fields.getAll(name);
+  return values.length === 1 ? values[0] : undefined;
 }

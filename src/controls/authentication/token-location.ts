@@ -15,7 +15,7 @@ import type { Fields } from '../../engine/pipeline/exchange/message/fields.js';
 import type { RequestHead } from '../../engine/pipeline/exchange/message/heads.js';
 import { queryParam } from '../../engine/pipeline/routing/query-string.js';
 import type { TokenLocation } from './jwt/config.js';
-import { onlyValue } from './only-value.js';
+import { onlyValue } from './authenticator.js';
 import { fieldsWith } from '../../engine/pipeline/exchange/authentication/credentials.js';
 import {
   otherSpellings,

@@ -15,7 +15,7 @@ import {
   isForwardable,
 } from '../../engine/pipeline/filters/external-auth/forwardable-fields.js';
 import type { TimerWheel } from '../../engine/base/time/timer-wheel.js';
-import { callService } from '../../engine/pipeline/exchange/attempts/call-service.js';
+import { callService } from '../../engine/pipeline/exchange/attempts/service-call.js';
 import type { ErrorPageSource } from '../../shared/ir/error-page.js';
 import {
   removeEverySpelling,

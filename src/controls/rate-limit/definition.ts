@@ -4,11 +4,6 @@ import { REFILL_MS, type WithRefillInterval } from '../../control-plane/apis/ing
 import { problemWhen } from '../../control-plane/apis/rules/rule.js';
 import { atomicList, duration, oneOf as enumOf } from '../../control-plane/apis/schema.js';
 import { itemPath } from '../../control-plane/apis/validation/field-problem.js';
-import {
-  isRequestKey,
-  REQUEST_KEY_PATTERN,
-  REQUEST_KEYS,
-} from '../../shared/formats/http/request-key-name.js';
 import { list, section, value } from '../../shared/formats/options/fields.js';
 import {
   integerWithin,
@@ -22,6 +17,20 @@ import { parseDuration } from '../../shared/util/text/duration.js';
 import { configSection, defineControl, policyField } from '../control-definition.js';
 import { badNetworks, networks } from '../schema-parts.js';
 import type { RateLimit } from './config.js';
+
+const TOKEN = "[A-Za-z0-9!#$%&'*+\\-.^_\\x60|~]+";
+
+/** The schema pattern for the names of request keys. */
+const REQUEST_KEY_PATTERN = `^(client_ip|host|route|user|claim:[!-~]+|(header|cookie|query):${TOKEN})$`;
+
+/** The human-readable list of keys. */
+const REQUEST_KEYS = 'client_ip, host, route, user, claim:NAME, header:NAME, cookie:NAME, query:NAME';
+
+const REQUEST_KEY = new RegExp(REQUEST_KEY_PATTERN);
+
+function isRequestKey(text: string): boolean {
+  return REQUEST_KEY.test(text);
+}
 
 /** The settings of a rate limit, from a policy or from the configuration file. */
 interface RateLimitInput extends WithRefillInterval {

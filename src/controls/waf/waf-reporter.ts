@@ -3,7 +3,7 @@ import type { Logger } from '../../shared/telemetry/logger.js';
 import { TokenBucket } from '../../shared/util/async/token-bucket.js';
 import { cutText } from '../../shared/util/text/cut-text.js';
 import type { CheckSubject } from '../../engine/pipeline/exchange/backend/backend-checks.js';
-import { WAF_BATCHES } from '../../engine/runtime/data-plane/waf-batch.js';
+import { WAF_BATCHES } from '../../engine/runtime/data-plane/topics.js';
 import type { MessageBus } from '../../engine/base/threads/message-bus.js';
 
 const BATCH_MS = 250;

@@ -7,11 +7,11 @@ import {
   type TrafficTotals,
 } from '../management/api/traffic.js';
 import type { QueueState } from '../../shared/ir/backend-queue.js';
-import { DURATION_BUCKETS } from '../../shared/telemetry/duration-buckets.js';
 import {
   CACHE_HITS,
   CACHE_STATUSES,
   type CacheStatus,
+  DURATION_BUCKETS,
   type ListenerCounts,
   type TrafficCounters,
 } from '../../shared/telemetry/traffic-counters.js';

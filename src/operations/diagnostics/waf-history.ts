@@ -1,10 +1,9 @@
-import { WAF_BATCHES, type WafBatch } from '../../engine/runtime/data-plane/waf-batch.js';
+import { WAF_BATCHES, type WafBatch } from '../../engine/runtime/data-plane/topics.js';
 import type { MessageBus } from '../../engine/base/threads/message-bus.js';
 import type { WafEvent } from '../../shared/ir/waf-finding.js';
 import type { Metrics } from '../../shared/telemetry/metrics.js';
 import type { Problem } from '../management/api/overview.js';
-import type { Handler } from '../management/management-server.js';
-import { compactJson } from '../management/management-server.js';
+import { compactJson, type Handler } from '../management/management-server.js';
 
 const MAX_EVENTS = 1_000;
 const MAX_LISTED = 200;

@@ -1,6 +1,6 @@
 import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
 import { firewallsOf, type Waf } from '../../controls/waf/config.js';
-import { WAF_BATCHES } from '../../engine/runtime/data-plane/waf-batch.js';
+import { WAF_BATCHES } from '../../engine/runtime/data-plane/topics.js';
 import type { MessageBus } from '../../engine/base/threads/message-bus.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import type { WafObservation } from '../../shared/ir/waf-finding.js';

@@ -1,6 +1,5 @@
 import { GRPC_CODES } from '../formats/http/grpc-status.js';
 import { CAUSE_IDS, type CauseId } from '../causes/causes.js';
-import { DURATION_BUCKETS } from './duration-buckets.js';
 import {
   COUNTERS_LENGTH,
   QUERIES_REJECTED,
@@ -15,6 +14,9 @@ import {
   UPSTREAM_POISONED_TOTAL,
   UPSTREAM_RETRIES_TOTAL,
 } from './engine-counters.js';
+
+/** Upper bounds in seconds of the request duration histogram; the last bucket is +Inf. */
+export const DURATION_BUCKETS: readonly number[] = [0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5, 10, 20];
 
 /**
  * Counters of the data plane in shared memory: workers increment typed-array slots, the main thread sums them

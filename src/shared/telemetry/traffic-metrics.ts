@@ -3,11 +3,15 @@ import { Histogram, type Registry } from 'prom-client';
 import { splitRouteKey } from '../formats/object-keys.js';
 import { GRPC_CODES } from '../formats/http/grpc-status.js';
 import { CAUSE_IDS } from '../causes/causes.js';
-import { DURATION_BUCKETS } from './duration-buckets.js';
+import {
+  CACHE_STATUSES,
+  DURATION_BUCKETS,
+  type ListenerCounts,
+  type TrafficCounters,
+} from './traffic-counters.js';
 import { METRICS, type MetricDescription } from './metrics-catalog.js';
 import { metricOptions } from './metrics.js';
 import { registerAtScrape, type Series } from './scraped-metric.js';
-import { CACHE_STATUSES, type ListenerCounts, type TrafficCounters } from './traffic-counters.js';
 
 export type CountedKind = 'listeners' | 'routes' | 'backends';
 

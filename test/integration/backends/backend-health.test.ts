@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { SESSION_KEYS } from '../../../src/engine/runtime/data-plane/process-keys.js';
+import { SESSION_KEYS } from '../../../src/engine/runtime/data-plane/topics.js';
 import { WorkerPool } from '../../../src/engine/runtime/workers/worker-pool.js';
 import type { HttpTimeouts, SessionPersistence } from '../../../src/shared/ir/http.js';
 import type { ProxyConfiguration } from '../../../src/shared/ir/proxy-configuration.js';

@@ -9,10 +9,9 @@ import {
   denial,
   type Verdict,
 } from '../../../engine/pipeline/exchange/authentication/authenticator.js';
-import { type MethodStep, quoted, usersOf } from '../authenticator.js';
+import { type MethodStep, onlyValue, quoted, usersOf } from '../authenticator.js';
 import { ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
 import { fieldValueOf, IdentityFields } from '../../../engine/pipeline/exchange/message/identity-fields.js';
-import { onlyValue } from '../only-value.js';
 import type { BasicAuth } from './config.js';
 import type { PasswordVerifier } from './passwords/password-verifier.js';
 import { verifyPassword } from './passwords/verify-password.js';

@@ -2,7 +2,6 @@ import { Type } from '@sinclair/typebox';
 
 import { atField, invalidObject } from '../../../shared/causes/problem-message.js';
 import { type Described, objectName } from '../../../control-plane/apis/schema.js';
-import { parseHtdigest } from '../../../shared/formats/credentials/htdigest.js';
 import { SecretBytes } from '../../../shared/util/secret-bytes.js';
 import { type References, Unresolved } from '../../control-definition.js';
 import type { MethodDefinition } from '../method-definition.js';
@@ -65,4 +64,14 @@ function resolveDigest({ usersFrom, realm }: Spec, references: References): Dige
       ),
     );
   return { realm, users: new SecretBytes(JSON.stringify(Object.fromEntries(users))) };
+}
+
+/** The users of one realm in the lines `user:realm:hash` of an htdigest file; the first line of a user counts. */
+function parseHtdigest(text: string, realm: string): ReadonlyMap<string, string> {
+  const users = new Map<string, string>();
+  for (const line of text.split('\n')) {
+    const [, user = '', ofLine, hash = ''] = /^([^:#][^:]*):(.*):([0-9a-f]{32})$/i.exec(line.trim()) ?? [];
+    if (ofLine === realm && !users.has(user)) users.set(user, hash.toLowerCase());
+  }
+  return users;
 }

@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import type { errors, JWTVerifyOptions, JWTVerifyResult } from 'jose';
-import { jose } from './jose.js';
+import { jose, KeysUnavailable, type SigningKeys } from './signing-keys.js';
 
 import type { AuthExchange } from '../../../engine/pipeline/exchange/exchange.js';
 import type { RequestHead } from '../../../engine/pipeline/exchange/message/heads.js';
@@ -30,7 +30,6 @@ import {
   missingScopes,
   unmetRequirement,
 } from './claims.js';
-import { KeysUnavailable, type SigningKeys } from './signing-keys.js';
 
 export interface TrustedIssuer {
   /** If undefined, any issuer is accepted. */

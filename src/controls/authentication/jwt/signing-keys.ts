@@ -1,5 +1,6 @@
 import type { JWTVerifyGetKey } from 'jose';
-import { jose } from './jose.js';
+import type * as Jose from 'jose';
+import { lazyLibrary } from '../../../shared/util/lazy.js';
 import { messageOf } from '../../../shared/util/errors.js';
 import {
   isEmptyKeySet,
@@ -7,6 +8,8 @@ import {
   type PublicKey,
 } from '../../../shared/formats/credentials/public-keys.js';
 import type { KeySetShare } from './known-key-sets.js';
+
+export const jose = lazyLibrary<typeof Jose>('jose');
 
 /** The keys that tokens are signed with. */
 export interface SigningKeys {

@@ -4,7 +4,7 @@ import { PSEUDONYM } from '../../../engine/pipeline/exchange/message/own-fields.
 import { publicKeysOf } from '../../../shared/formats/credentials/public-keys.js';
 import type { Revealed } from '../../../shared/util/revealed.js';
 import type { MethodServices, MethodStep } from '../authenticator.js';
-import { callService } from '../../../engine/pipeline/exchange/attempts/call-service.js';
+import { callService } from '../../../engine/pipeline/exchange/attempts/service-call.js';
 import type { JwtAuth } from './config.js';
 import { JwtAuthenticator } from './jwt-authenticator.js';
 import { fixedKeys, RemoteKeys, type SigningKeys } from './signing-keys.js';

@@ -6,7 +6,7 @@ import { FieldList } from '../../../engine/pipeline/exchange/message/fields.js';
 import { PlainRequestHead } from '../../../engine/pipeline/exchange/message/heads.js';
 import { PSEUDONYM } from '../../../engine/pipeline/exchange/message/own-fields.js';
 import type { TimerWheel } from '../../../engine/base/time/timer-wheel.js';
-import { callService } from '../../../engine/pipeline/exchange/attempts/call-service.js';
+import { callService } from '../../../engine/pipeline/exchange/attempts/service-call.js';
 import { ProviderFailure, UnlistedOrigin } from './provider-failure.js';
 
 export interface ProviderServices {

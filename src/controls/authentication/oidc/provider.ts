@@ -4,10 +4,9 @@ import type * as Client from 'openid-client';
 import { toDecodable } from '../../../shared/formats/http/query-decoding.js';
 import type { ClientAuthMethod, ProviderOrigin } from './config.js';
 import { messageOf } from '../../../shared/util/errors.js';
-import { jose } from '../jwt/jose.js';
+import { jose, RemoteKeys } from '../jwt/signing-keys.js';
 import { isRecord } from '../../../shared/util/is-record.js';
 import { claimText, exactClaimsOf, parseClaims } from '../jwt/claims.js';
-import { RemoteKeys } from '../jwt/signing-keys.js';
 import { ProviderFailure } from './provider-failure.js';
 import { providerFetch, type ProviderServices } from './provider-fetch.js';
 

@@ -4,7 +4,6 @@
  * numbers with the upstream.
  */
 import type { Upstream } from '../../../shared/ir/upstream.js';
-import { monotonicMs } from './monotonic.js';
 
 /** The number of 32-bit cells in a row. A row fills one CPU cache line. */
 export const CELLS = 16;
@@ -130,4 +129,12 @@ export function joinRows(upstream: Upstream, rows: readonly number[] | undefined
 /** Returns undefined if no other thread knows the upstream. */
 export function joinedRows(upstream: Upstream): readonly number[] | undefined {
   return joined.get(upstream);
+}
+
+/** `performance.now()` counts from the start of its thread. This offset gives all threads a common origin. */
+const OFFSET_MS = Number(process.hrtime.bigint() / 1_000n) / 1_000 - performance.now();
+
+/** Returns a time in ms that is the same in all threads and unaffected by clock changes. */
+export function monotonicMs(): number {
+  return performance.now() + OFFSET_MS;
 }

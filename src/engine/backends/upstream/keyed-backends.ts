@@ -1,9 +1,10 @@
-import type { RequestKey } from '../../../shared/ir/upstream.js';
-import type { BackendChoice, BackendEntry } from '../../pipeline/exchange/exchange.js';
-import type { BalancingSubject } from '../../pipeline/exchange/backend/upstream.js';
+import { backendPortOf, type RequestKey, type UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import { hashText } from '../../../shared/util/hash.js';
-import { backendIdentities } from '../../pipeline/exchange/attempts/endpoint-names.js';
-import { highestByWeight } from './rendezvous.js';
+import { perObject } from '../../../shared/util/lazy.js';
+import { addressOf, backendIdentities } from '../../pipeline/exchange/attempts/endpoint-names.js';
+import type { Affinity, BackendChoice, BackendEntry } from '../../pipeline/exchange/exchange.js';
+import type { BalancingSubject } from '../../pipeline/exchange/backend/upstream.js';
+import { highest, highestByWeight } from './rendezvous.js';
 import { hashOf } from './request-key.js';
 
 interface KeyedEntry {
@@ -33,4 +34,26 @@ export class KeyedBackends implements BackendChoice {
     const members = isCandidate ? this.#members.filter(({ entry }) => isCandidate(entry)) : this.#members;
     return highestByWeight(members, hashOf(subject, this.#key))?.entry;
   }
+}
+
+const rankedOf = perObject((endpoints: readonly UpstreamEndpoint[]) =>
+  endpoints
+    .filter(({ isLeaving }) => !isLeaving)
+    .map(addressOf)
+    .map((name) => ({ name, hash: hashText(name) })),
+);
+
+/** Maps a key to a backend by weight unless one is given, and to one of its ready endpoints. Every rule, worker and replica gets the same result. */
+export function endpointByKey(
+  entries: readonly BackendEntry[],
+): (key: number, backend?: BackendEntry) => ReturnType<Affinity['find']> {
+  const members = entries.map((entry) => ({
+    entry,
+    weight: entry.weight,
+    hash: hashText(backendPortOf(entry.upstream?.key ?? '')),
+  }));
+  return (key, backend = highestByWeight(members, key)?.entry) => {
+    const endpoint = highest(rankedOf(backend?.upstream?.endpoints ?? []), key)?.name;
+    return backend && { backend, endpoint };
+  };
 }

@@ -6,7 +6,7 @@ import { createPicker, type Member, type Picker } from './endpoint-picker.js';
 import type { EndpointState } from './endpoint-state.js';
 import type { EndpointStates } from './endpoint-states.js';
 import { hashText } from '../../../shared/util/hash.js';
-import { monotonicMs } from './monotonic.js';
+import { monotonicMs } from './endpoint-table.js';
 
 const IN_TURN: Balancing = { method: 'rr' };
 

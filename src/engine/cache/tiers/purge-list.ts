@@ -1,6 +1,5 @@
 import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
 import type { StoredResponse } from '../stored-response.js';
-import { ObjectSets } from '../stores/object-sets.js';
 import { type CompiledPatterns, literalOf } from '../stores/purge-pattern.js';
 import {
   expiredAt,
@@ -218,4 +217,27 @@ export function nameOf(purge: Purge): string {
   const { by, namespace, isSoft, scope, pattern, revalidates } = purge;
   const value = purge.by === 'everything' ? null : purge.value;
   return JSON.stringify([by, value, namespace, isSoft, scope, pattern, revalidates, logOf(purge)]);
+}
+
+const NONE: ReadonlySet<never> = new Set();
+
+/** Groups objects by an attribute that several of them share. */
+class ObjectSets<T> {
+  readonly #sets = new Map<string, Set<T>>();
+
+  get(name: string): ReadonlySet<T> {
+    return this.#sets.get(name) ?? NONE;
+  }
+
+  add(name: string, object: T): void {
+    const set = this.#sets.get(name);
+    if (set) set.add(object);
+    else this.#sets.set(name, new Set([object]));
+  }
+
+  delete(name: string, object: T): void {
+    const set = this.#sets.get(name);
+    set?.delete(object);
+    if (set?.size === 0) this.#sets.delete(name);
+  }
 }

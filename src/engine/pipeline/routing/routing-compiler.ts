@@ -11,8 +11,7 @@ import { HostTable } from './host-table.js';
 import { PathTable } from './path-table.js';
 import { PrefixSets } from './prefix-set.js';
 import { type ListenerTable, RoutingTables, type ServerTable } from './routing-tables.js';
-import type { VirtualHostTable } from './virtual-host-table.js';
-import { VirtualHosts } from './virtual-hosts.js';
+import { VirtualHosts, type VirtualHostTable } from './virtual-hosts.js';
 import { firstIndex, type List } from '../../../shared/util/collections/list.js';
 
 /** The sections of the configuration that routing depends on. */

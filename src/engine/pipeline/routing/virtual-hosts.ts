@@ -1,12 +1,20 @@
 import { mergeSlashes } from '../../../shared/formats/http/paths.js';
 import { readingsOf, isAmbiguous, nginxPathOf } from '../../../shared/formats/http/path-readings.js';
+import type { VirtualHost } from '../../../shared/ir/http.js';
 import { PlainRequestHead, type RequestHead } from '../exchange/message/heads.js';
 import { type Candidate, matchesDecodedPath } from './candidate.js';
 import { HostTable } from './host-table.js';
-import { type Leaf, matchPrefixes, type PathMatcher } from './path-table.js';
+import { type Leaf, matchPrefixes, type PathMatcher, type PathTable } from './path-table.js';
 import type { PrefixSet } from './prefix-set.js';
-import type { VirtualHostTable } from './virtual-host-table.js';
 import { isOrderedLocation } from '../../../shared/formats/http/location-pattern.js';
+
+/** A compiled virtual host, ready for lookups. */
+export interface VirtualHostTable<R> {
+  readonly virtualHost: VirtualHost;
+  readonly paths: PathTable<R>;
+  /** The listener's filters, compiled as a rule without backends. */
+  readonly filters?: R;
+}
 
 /**
  * The arrays that a request reads on its way from a hostname to a rule. The next version shares the arrays

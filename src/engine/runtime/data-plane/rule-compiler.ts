@@ -1,7 +1,7 @@
 import { parseObjectKey } from '../../../shared/formats/object-keys.js';
 import { UNMATCHED_PATH } from '../../pipeline/routing/unmatched-path.js';
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
-import { constantHeadersOf } from '../../../shared/ir/http-filter.js';
+import { constantHeadersOf, type ExternalAuth } from '../../../shared/ir/http-filter.js';
 import type { HttpRoute, HttpRule, HttpTimeouts, WeightedBackend } from '../../../shared/ir/http.js';
 import type { Affinity, BackendChoice, BackendEntry, RuleEntry } from '../../pipeline/exchange/exchange.js';
 import { RetryBudget } from '../../pipeline/exchange/attempts/retry-budget.js';
@@ -16,11 +16,10 @@ import {
 } from '../../pipeline/filters/compile-filters.js';
 import { SessionAffinity } from '../../pipeline/filters/session-affinity.js';
 import type { SessionTokens } from '../../pipeline/filters/session-token.js';
-import { KeyedBackends } from '../../backends/upstream/keyed-backends.js';
+import { endpointByKey, KeyedBackends } from '../../backends/upstream/keyed-backends.js';
 import type { SessionTable } from '../../backends/upstream/session-table.js';
 import { TableAffinity } from '../../backends/upstream/table-affinity.js';
 import { WeightedBackends } from '../../backends/upstream/weighted-backends.js';
-import type { ExternalAuth } from '../../../shared/ir/http-filter.js';
 import { type CompiledSteps, mayShareSteps } from '../../pipeline/access/compile-steps.js';
 import { neverForwards } from '../../pipeline/routing/guard-readings.js';
 import { isSeenBy, pathsOf } from '../../../shared/ir/merge-guards.js';
@@ -30,7 +29,6 @@ import { reauthorizing } from '../../pipeline/access/interactions/reauthorizatio
 import { bypassMatchesOf, type CachedBackend } from '../../../shared/ir/cache-owner.js';
 import { toExactLength } from '../../../shared/util/collections/collections.js';
 import { SharedCookieAffinity } from '../../pipeline/filters/shared-cookie-affinity.js';
-import { endpointByKey } from '../../backends/upstream/keyed-endpoint.js';
 
 /** The default time in ms that a backend has to start its response. */
 const DEFAULT_AWAIT_HEAD_MS = 60_000;

@@ -1,12 +1,13 @@
-import { recordOfRejected } from './rejected-request.js';
+import { type CauseId, CAUSES, type RefusalId } from '../../../shared/causes/causes.js';
+import { resolveClient } from '../../pipeline/exchange/client-address/resolve-client.js';
+import type { DownstreamContext } from '../../pipeline/exchange/downstream/downstream.js';
+import type { ExchangeObserver, ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
+import { PlainRequestHead } from '../../pipeline/exchange/message/heads.js';
 import { MESSAGE_CAUSES } from '../../../shared/causes/message-causes.js';
 import { type CausePeer, reportCause } from '../../../shared/causes/report-cause.js';
-import { CAUSES, type CauseId, type RefusalId } from '../../../shared/causes/causes.js';
 import type { Failure } from '../../pipeline/exchange/gateway-responses/failure.js';
 import type { TrafficCounters } from '../../../shared/telemetry/traffic-counters.js';
-import type { DownstreamContext } from '../../pipeline/exchange/downstream/downstream.js';
 import type { UpstreamFailure } from '../../pipeline/exchange/backend/upstream-failure.js';
-import type { ExchangeObserver, ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
 import type { NginxRecorder } from '../../observability/nginx/nginx-recorder.js';
 import type { RequestTracing } from '../../observability/tracing/request-tracing.js';
 import type { BackendWatch } from './backend-watch.js';
@@ -175,4 +176,43 @@ export class TrafficObserver implements ExchangeObserver {
     const respondedAt = upstreamHeadAt < upstreamStartedAt ? performance.now() : upstreamHeadAt;
     this.#counters.countRequest(row, status, respondedAt - upstreamStartedAt, NO_BYTES);
   }
+}
+
+interface Rejection {
+  readonly cause: RefusalId;
+  readonly status: number;
+  readonly detail: string;
+}
+
+/** The record of a request that a codec has refused. Nothing of an invalid head is trusted, so it has no method, host or path. */
+function recordOfRejected(context: DownstreamContext, { cause, status, detail }: Rejection): ExchangeRecord {
+  const scheme = context.secure ? 'https' : 'http';
+  const request = new PlainRequestHead({ method: '', scheme, authority: '', path: '' });
+  const now = performance.now();
+  return {
+    context,
+    client: resolveClient(context, request),
+    request,
+    originalMethod: '',
+    originalAuthority: '',
+    originalPath: '',
+    caller: undefined,
+    rule: undefined,
+    backend: undefined,
+    endpoint: undefined,
+    attempts: 0,
+    status,
+    requestBytes: 0,
+    responseBytes: 0,
+    startedAt: now,
+    upstreamStartedAt: 0,
+    upstreamHeadAt: 0,
+    responseHeadAt: now,
+    endedAt: now,
+    cacheResult: '',
+    trace: undefined,
+    termination: 'gateway',
+    cause,
+    detail,
+  };
 }

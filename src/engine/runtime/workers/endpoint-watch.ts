@@ -12,7 +12,7 @@ import type { Metrics } from '../../../shared/telemetry/metrics.js';
 import { httpConnectors } from '../data-plane/http-connectors.js';
 import { addressOf } from '../../pipeline/exchange/attempts/endpoint-names.js';
 import type { AddressChecks } from '../../backends/health/address-checks.js';
-import { UNHEALTHY_ADDRESSES } from '../data-plane/unhealthy-addresses.js';
+import { UNHEALTHY_ADDRESSES } from '../data-plane/topics.js';
 import type { MessageBus } from '../../base/threads/message-bus.js';
 import { HealthChecks, type ProbedEndpoint } from '../../backends/health/health-checks.js';
 import { StreamEndpoint } from '../../backends/upstream/stream-endpoint.js';

@@ -1,8 +1,7 @@
 import type { StepAlignment } from '../../../shared/ir/cache-policy.js';
 import { type QuerySize, sizeBetween } from '../query/query-size.js';
 import { gridOf, stepAt, type StepGrid, type StepRange } from '../step-grid.js';
-import { prometheusDuration } from './duration.js';
-import { readStep, readTime } from './times.js';
+import { prometheusDuration, readStep, readTime } from './times.js';
 
 /** A range query, as `query_range` takes it. */
 export interface RangeRequest {

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { of } from 'rxjs';
 
 import { publishKeys } from '../../../../src/control-plane/secrets/publish-keys.js';
-import { SESSION_KEYS, TICKET_KEYS } from '../../../../src/engine/runtime/data-plane/process-keys.js';
+import { SESSION_KEYS, TICKET_KEYS } from '../../../../src/engine/runtime/data-plane/topics.js';
 import { BusNode } from '../../../../src/engine/base/threads/message-bus.js';
 import { ThreadChannel } from '../../../../src/engine/base/threads/thread-channel.js';
 import { deliver, FakePort } from '../../../support/engine/fake-ports.js';

@@ -2,7 +2,6 @@ import { hash, timingSafeEqual } from 'node:crypto';
 import type * as Bcrypt from 'bcryptjs';
 
 import { passwordFormatOf } from '../../../../shared/formats/credentials/htpasswd.js';
-import { crypt64, repeated } from './crypt64.js';
 import { lazyLibrary } from '../../../../shared/util/lazy.js';
 
 const bcrypt = lazyLibrary<typeof Bcrypt>('bcryptjs');
@@ -127,4 +126,24 @@ function md5CryptInput(password: Buffer, salt: Buffer, magic: string): readonly 
 
 function md5(parts: readonly Buffer[]): Buffer {
   return hash('md5', Buffer.concat(parts), 'buffer');
+}
+
+const ALPHABET = './0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz';
+
+/** The text form of `crypt(3)`: each group of up to three bytes, highest first, as base-64 digits, lowest first. */
+function crypt64(digest: Buffer, groups: readonly (readonly number[])[]): string {
+  let text = '';
+  for (const group of groups) {
+    let bits = group.reduce((value, index) => value * 256 + (digest[index] ?? 0), 0);
+    for (let digits = group.length + 1; digits > 0; digits--) {
+      text += ALPHABET.charAt(bits % 64);
+      bits = Math.floor(bits / 64);
+    }
+  }
+  return text;
+}
+
+/** Repeats `bytes` to a total of `length` bytes. */
+function repeated(bytes: Buffer, length: number): Buffer {
+  return Buffer.alloc(length, bytes);
 }

@@ -1,9 +1,6 @@
 import type { UpstreamEndpoint } from '../../../../shared/ir/upstream.js';
 import { Timer, type TimerWheel } from '../../../base/time/timer-wheel.js';
 import { FAILED, WRITTEN, type WriteOutcome } from '../../../transport/transport.js';
-import { FieldList, type Fields } from '../message/fields.js';
-import type { RequestHead, ResponseHead } from '../message/heads.js';
-import { BodyChunk } from '../body/body-chunk.js';
 import {
   CERTAIN,
   type EndpointConnector,
@@ -13,6 +10,9 @@ import {
   type UpstreamStream,
   type UpstreamTarget,
 } from '../backend/upstream.js';
+import { FieldList, type Fields } from '../message/fields.js';
+import type { RequestHead, ResponseHead } from '../message/heads.js';
+import { BodyChunk } from '../body/body-chunk.js';
 import type { UpstreamFailure } from '../backend/upstream-failure.js';
 import { BodyStore } from '../body/body-store.js';
 import { Attempt } from './attempt.js';
@@ -405,3 +405,20 @@ export class BufferedCall extends ServiceCall {
     if (this.#head && this.end()) this.#call.done({ ...this.#head, body, isCut });
   }
 }
+
+/** Sends one request to a service. Never rejects. */
+export function callService(
+  upstream: UpstreamTarget | undefined,
+  head: RequestHead,
+  options: Omit<BufferedCallOptions, 'done'>,
+  body?: Buffer,
+): Promise<ServiceResponse | ServiceFault> {
+  return new Promise((done) => {
+    const unavailable = upstream
+      ? new BufferedCall({ ...options, done }).begin({ upstream, headFor: () => head, body })
+      : NOBODY;
+    if (unavailable) done({ status: unavailable.status, detail: unavailable.reason });
+  });
+}
+
+const NOBODY = { status: 503, reason: 'the service is not configured' };

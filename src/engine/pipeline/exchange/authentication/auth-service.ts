@@ -5,8 +5,12 @@
 import type { ServiceCredentials } from '../../../../shared/ir/access-control.js';
 import { anyNameTest } from '../../../../shared/util/text/name-test.js';
 import type { TimerWheel } from '../../../base/time/timer-wheel.js';
-import { callService } from '../attempts/call-service.js';
-import type { ServiceCallOptions, ServiceFault, ServiceResponse } from '../attempts/service-call.js';
+import {
+  callService,
+  type ServiceCallOptions,
+  type ServiceFault,
+  type ServiceResponse,
+} from '../attempts/service-call.js';
 import type { Caller } from './caller.js';
 import type { UpstreamTarget } from '../backend/upstream.js';
 import type { StepExchange } from '../exchange.js';

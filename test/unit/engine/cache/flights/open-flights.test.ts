@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { OpenFlights } from '../../../../../src/engine/cache/flights/open-flights.js';
+import { OpenFlights } from '../../../../../src/engine/cache/flights/flights.js';
 
 describe('OpenFlights', () => {
   it('behaves like a Map, also for keys with equal hashes', () => {

@@ -3,8 +3,10 @@ import fc from 'fast-check';
 import { toCandidate } from '../../../../../src/engine/pipeline/routing/candidate.js';
 import { PathTable } from '../../../../../src/engine/pipeline/routing/path-table.js';
 import { PrefixSet, PrefixSets } from '../../../../../src/engine/pipeline/routing/prefix-set.js';
-import type { VirtualHostTable } from '../../../../../src/engine/pipeline/routing/virtual-host-table.js';
-import { VirtualHosts } from '../../../../../src/engine/pipeline/routing/virtual-hosts.js';
+import {
+  VirtualHosts,
+  type VirtualHostTable,
+} from '../../../../../src/engine/pipeline/routing/virtual-hosts.js';
 import type { HttpMatch } from '../../../../../src/shared/ir/http.js';
 import { matchOf, pathMatch, requestOf, routeOf } from '../../../../support/engine/routing-fixture.js';
 

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { AttemptClock } from '../../../../../../src/engine/pipeline/exchange/attempts/attempt-clock.js';
+import { AttemptClock } from '../../../../../../src/engine/pipeline/exchange/attempts/attempt.js';
 
 describe('the time of an attempt', () => {
   it('belongs to the endpoint when the request is complete from the start', () => {
