@@ -10,7 +10,7 @@ import { until } from '../../support/until.js';
 fixtureSuite('HTTP/1.1 fields and steps', ({ responding, start, startFixture }) => {
   describe('fields', () => {
     it('replaces forwarded fields of an untrusted client, and keeps its own when Connection names them (CVE-2024-45410)', async () => {
-      const fixture = await startFixture({ forwarded: 'both' });
+      const fixture = await startFixture();
       const origin = await responding(() => ok('x'));
       fixture.route('/', [origin.port]);
       const client = await fixture.client();
@@ -23,7 +23,6 @@ fixtureSuite('HTTP/1.1 fields and steps', ({ responding, start, startFixture }) 
       expect(origin.received).not.to.match(/6\.6\.6\.6|evil|authorization/i);
       expect(origin.received).to.contain('x-forwarded-for: 127.0.0.1\r\n');
       expect(origin.received).to.contain('x-forwarded-host: app.test\r\n');
-      expect(origin.received).to.contain('forwarded: for=127.0.0.1;host="app.test";proto=http\r\n');
       expect(origin.received).to.contain('Via: 1.0 before\r\n');
       expect(origin.received).to.contain('via: 1.1 trickster-gateway\r\n');
       client.destroy();

@@ -1,8 +1,5 @@
 import { TrustedProxies } from '../../../src/engine/pipeline/exchange/client-address/trusted-proxies.js';
-import {
-  ConnectionContext,
-  type ForwardedForm,
-} from '../../../src/engine/pipeline/exchange/downstream/connection-context.js';
+import { ConnectionContext } from '../../../src/engine/pipeline/exchange/downstream/connection-context.js';
 import type { ResponseCache } from '../../../src/engine/pipeline/exchange/caching/response-cache.js';
 import { NO_ROUTE } from '../../../src/engine/pipeline/exchange/route/route-status.js';
 import type { Router } from '../../../src/engine/pipeline/exchange/route/router.js';
@@ -56,7 +53,6 @@ export interface FixtureOptions {
   readonly transport: Transport;
   readonly settings?: Partial<ListenerSettings>;
   readonly timeouts?: Partial<DownstreamTimeouts>;
-  readonly forwarded?: ForwardedForm;
   readonly http2?: Http1ServerOptions['http2'];
   readonly cache?: ResponseCache;
 }
@@ -130,7 +126,6 @@ export class Http1Fixture {
           localAddress: connection.localAddress,
           publicPort: connection.localPort,
           trusted: trusted.has(connection.remoteAddress),
-          forwarded: options.forwarded ?? 'x',
         });
         fixture.server.serve(connection, context);
       },

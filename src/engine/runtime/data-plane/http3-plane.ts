@@ -223,7 +223,6 @@ class Http3Listener implements QuicService<Http3Server> {
       localAddress: peer.localAddress ?? listener.address,
       publicPort: listener.publicPort ?? listener.port,
       trusted: trusted.has(peer.address),
-      forwarded: 'x',
       connection,
     });
     selected.client = context;

@@ -250,7 +250,6 @@ function contextOf(
     localAddress: peer.localAddress,
     publicPort: listener.publicPort ?? peer.localPort,
     trusted: trustsHeaders(runtime, connection, peer),
-    forwarded: 'x',
     connection,
     offersHttp3,
   });

@@ -1,4 +1,3 @@
-import { isIPv6 } from 'node:net';
 import { withoutMapping } from '../../../../shared/formats/network/canonical-address.js';
 import { isOffloadedFor } from '../client-address/tls-offload.js';
 import type { ListenerSettings } from '../../../../shared/ir/listener.js';
@@ -7,12 +6,6 @@ import type { Handshake } from './handshake.js';
 import { FieldBlock, type Fields } from '../message/fields.js';
 import { stalledMsOf } from '../../../transport/tcp-info.js';
 import type { Connection, PeerCertificate } from '../../../transport/transport.js';
-
-/**
- * The headers that pass the origin of a request to a backend. `x`: `X-Forwarded-For`, `-Proto` and `-Host`.
- * `standard`: `Forwarded` (RFC 7239).
- */
-export type ForwardedForm = 'x' | 'standard' | 'both' | 'none';
 
 export interface ConnectionContextInit {
   readonly listener: string;
@@ -26,7 +19,6 @@ export interface ConnectionContextInit {
   readonly localAddress: string;
   readonly publicPort: number;
   readonly trusted: boolean;
-  readonly forwarded: ForwardedForm;
   /** The source of the client certificate, which is read on demand. */
   readonly connection?: Pick<Connection, 'peerCertificate' | 'progress'>;
   readonly offersHttp3?: DownstreamContext['offersHttp3'];
@@ -48,7 +40,6 @@ export class ConnectionContext implements DownstreamContext {
   readonly offersHttp3: DownstreamContext['offersHttp3'];
   logins: DownstreamContext['logins'] = undefined;
   readonly #connection: Pick<Connection, 'peerCertificate' | 'progress'> | undefined;
-  readonly #form: ForwardedForm;
   #lastAuthority: string | undefined = undefined;
   #lastBlock: FieldBlock | undefined = undefined;
 
@@ -64,7 +55,6 @@ export class ConnectionContext implements DownstreamContext {
     this.localAddress = withoutMapping(init.localAddress);
     this.publicPort = init.publicPort;
     this.trusted = init.trusted;
-    this.#form = init.forwarded;
     this.#connection = init.connection;
     this.isClientVerified = init.handshake?.clientValidation === 'require';
     this.offersHttp3 = init.offersHttp3;
@@ -97,31 +87,19 @@ export class ConnectionContext implements DownstreamContext {
 
   #forwarded(authority: string): string[] {
     const proto = this.secure || isOffloadedFor(this, authority) ? 'https' : 'http';
-    const flat: string[] = [];
-    if (this.#form === 'x' || this.#form === 'both') {
-      flat.push('x-forwarded-for', this.remoteAddress, 'x-forwarded-proto', proto);
-      if (authority !== '') flat.push('x-forwarded-host', authority);
-    }
-    if (this.#form === 'standard' || this.#form === 'both') {
-      // RFC 7239 section 6: IPv6 addresses are bracketed, and values that are not tokens are quoted.
-      const client = isIPv6(this.remoteAddress) ? `"[${this.remoteAddress}]"` : this.remoteAddress;
-      const host = authority === '' ? '' : `;host="${authority}"`;
-      flat.push('forwarded', `for=${client}${host};proto=${proto}`);
-    }
+    const flat = ['x-forwarded-for', this.remoteAddress, 'x-forwarded-proto', proto];
+    if (authority !== '') flat.push('x-forwarded-host', authority);
     return flat;
   }
 }
 
-/**
- * Appends this hop to `Forwarded` and `X-Forwarded-For`. Keeps the scheme and host that a trusted proxy sent.
- */
+/** Appends this hop to `X-Forwarded-For`. Keeps the scheme and host that a trusted proxy sent. */
 function mergeForwarded(fields: Fields, flat: readonly string[]): void {
   for (let i = 0; i + 1 < flat.length; i += 2) {
     const name = flat[i] ?? '';
     const value = flat[i + 1] ?? '';
     const before = fields.getAll(name);
     if (before.length === 0) fields.add(name, value);
-    else if (name === 'forwarded' || name === 'x-forwarded-for')
-      fields.set(name, [...before, value].join(', '));
+    else if (name === 'x-forwarded-for') fields.set(name, [...before, value].join(', '));
   }
 }

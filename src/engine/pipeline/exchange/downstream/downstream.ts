@@ -46,7 +46,7 @@ export interface DownstreamContext {
   logins?: ConnectionLogins | undefined;
   /** How long the connection has made no progress in sending, in ms. See `SocketProgress.stalledMs`. */
   stalledMs?(): number;
-  /** Adds `X-Forwarded-*` or `Forwarded` to a request to this authority. */
+  /** Adds `X-Forwarded-*` to a request to this authority. */
   addForwarded(fields: Fields, authority: string): void;
 }
 

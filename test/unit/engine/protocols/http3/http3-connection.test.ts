@@ -47,7 +47,6 @@ const CONTEXT = new ConnectionContext({
   localAddress: '127.0.0.1',
   publicPort: 443,
   trusted: false,
-  forwarded: 'x',
 });
 const POST = { ':method': 'POST' };
 const NOTHING = Buffer.alloc(0);

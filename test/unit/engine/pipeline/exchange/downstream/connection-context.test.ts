@@ -1,10 +1,7 @@
 import { expect } from 'chai';
 import { TrustedProxies } from '../../../../../../src/engine/pipeline/exchange/client-address/trusted-proxies.js';
 import { DEFAULT_LISTENER_SETTINGS } from '../../../../../../src/shared/ir/listener.js';
-import {
-  ConnectionContext,
-  type ForwardedForm,
-} from '../../../../../../src/engine/pipeline/exchange/downstream/connection-context.js';
+import { ConnectionContext } from '../../../../../../src/engine/pipeline/exchange/downstream/connection-context.js';
 import { FieldList } from '../../../../../../src/engine/pipeline/exchange/message/fields.js';
 import {
   hostnameOf,
@@ -16,7 +13,7 @@ import {
   addResponseFields,
 } from '../../../../../../src/engine/pipeline/exchange/message/own-fields.js';
 
-const context = (forwarded: ForwardedForm, extra: Partial<ConnectionContext> = {}): ConnectionContext =>
+const context = (extra: Partial<ConnectionContext> = {}): ConnectionContext =>
   new ConnectionContext({
     listener: 'l',
     settings: DEFAULT_LISTENER_SETTINGS,
@@ -28,7 +25,6 @@ const context = (forwarded: ForwardedForm, extra: Partial<ConnectionContext> = {
     publicPort: 443,
     trusted: false,
     ...extra,
-    forwarded,
   });
 
 const request = (flat: string[] = []): PlainRequestHead =>
@@ -41,32 +37,23 @@ const request = (flat: string[] = []): PlainRequestHead =>
     protocol: '2.0',
   });
 
-function added(
-  forwarded: ForwardedForm,
-  extra: Partial<ConnectionContext> = {},
-  flat: string[] = [],
-): string[] {
+function added(extra: Partial<ConnectionContext> = {}, flat: string[] = []): string[] {
   const head = request(flat);
-  addRequestFields(head, context(forwarded, extra));
+  addRequestFields(head, context(extra));
   return head.fields.toList().toFlat();
 }
 
 describe('own fields', () => {
   const via = ['via', '2.0 trickster-gateway'];
 
-  it('report where a request came from in the form that is wanted', () => {
+  it('report where a request came from', () => {
     const x = ['x-forwarded-for', '10.0.0.1', 'x-forwarded-proto', 'https', 'x-forwarded-host', 'a.test'];
-    const standard = ['forwarded', 'for=10.0.0.1;host="a.test";proto=https'];
-    expect(added('x')).to.deep.equal([...x, ...via]);
-    expect(added('standard')).to.deep.equal([...standard, ...via]);
-    expect(added('both')).to.deep.equal([...x, ...standard, ...via]);
-    expect(added('none')).to.deep.equal(via);
-    expect(added('standard', { remoteAddress: '2001:db8::1' })[1]).to.match(/^for="\[2001:db8::1\]";/);
+    expect(added()).to.deep.equal([...x, ...via]);
   });
 
   it('continue what a trusted proxy reported', () => {
     const flat = ['x-forwarded-for', '1.1.1.1', 'x-forwarded-for', '2.2.2.2', 'x-forwarded-proto', 'http'];
-    expect(added('x', { trusted: true }, flat)).to.deep.equal([
+    expect(added({ trusted: true }, flat)).to.deep.equal([
       'x-forwarded-proto', 'http', 'x-forwarded-for', '1.1.1.1, 2.2.2.2, 10.0.0.1', 'x-forwarded-host', 'a.test', ...via,
     ]); // prettier-ignore
   });
