@@ -26,6 +26,9 @@ export const headersFor = (description: string) =>
   Type.Optional(mapOf(headerName(), { maxProperties: 64, description }));
 
 /** A key of an object of the same namespace. */
+export const errorStatus = (description: string) =>
+  Type.Optional(Type.Integer({ minimum: 400, maximum: 599, description }));
+
 export const keyOf = (description: string, key: string) =>
   Type.Optional(
     Type.Object(

@@ -6,6 +6,7 @@ import type { FieldProblem } from '../../control-plane/apis/validation/field-pro
 import { section, value } from '../../shared/formats/options/fields.js';
 import { oneOf as readOneOf } from '../../shared/formats/options/readers.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
+import { defined } from '../../shared/util/collections/collections.js';
 import {
   configSection,
   defineControl,
@@ -32,7 +33,7 @@ import { jwtKeys, jwtMethod, jwtSchema } from './jwt/definition.js';
 import type { MethodDefinition } from './method-definition.js';
 import { oidcMethod, oidcSchema, type OidcSettings } from './oidc/definition.js';
 import { oidcKeys } from './oidc/options.js';
-import { commonKeys, defined } from './options.js';
+import { commonKeys } from './options.js';
 import { identityHeadersOf } from '../../control-plane/snippets/identity-headers.js';
 
 /** The methods, in the order in which they are tried: the cheapest first. */

@@ -2,26 +2,13 @@
 
 import { type StaticDecode, type TObject, type TProperties, Type } from '@sinclair/typebox';
 
-import { list, section, value } from '../../shared/formats/options/fields.js';
-import { readDuration, type Reader, readFlag, readName } from '../../shared/formats/options/readers.js';
-
-export const nameOption = (meaning: string) => Type.Optional(value(readName, { meaning }));
-
-export const namesOption = (meaning: string) =>
-  Type.Optional(list(value(readName, { meaning: '' }), { meaning }));
-
-export const flagOption = (meaning: string, otherwise: string) =>
-  Type.Optional(value(readFlag, { meaning, otherwise }));
-
-export const durationOption = (meaning: string, otherwise: string) =>
-  Type.Optional(value(readDuration, { meaning, otherwise }));
+import { optional, section, value } from '../../shared/formats/options/fields.js';
+import { type Reader, readFlag, readName } from '../../shared/formats/options/readers.js';
 
 export const readAddress: Reader<string> = (given) =>
   typeof given === 'string' && /^https?:\/\//.test(given) && URL.canParse(given)
     ? { value: given }
     : { problem: 'must be a URL, such as http://auth.internal:4180/oauth2/auth' };
-
-export const addressOption = (meaning: string) => Type.Optional(value(readAddress, { meaning }));
 
 /** `cookie:session`, or one of the plain words. */
 export function readPart(plain: readonly string[]): Reader<string> {
@@ -35,19 +22,18 @@ export function readPart(plain: readonly string[]): Reader<string> {
 
 const loginSection = section(
   {
-    showLoginForm: flagOption('Makes browsers show a password prompt.', '`true`'),
-    realm: nameOption('The realm shown in the prompt.'),
+    showLoginForm: optional(readFlag, 'Makes browsers show a password prompt.', '`true`'),
+    realm: optional(readName, 'The realm shown in the prompt.'),
   },
   (given) => given,
 );
 
 /** The keys of an authenticator that do not belong to one method. */
 export const commonKeys = {
-  proxy_preserve: Type.Optional(
-    value(readFlag, {
-      meaning: 'Forwards the credentials to the backend.',
-      otherwise: '`true` for `jwt`, otherwise `false`',
-    }),
+  proxy_preserve: optional(
+    readFlag,
+    'Forwards the credentials to the backend.',
+    '`true` for `jwt`, otherwise `false`',
   ),
   observe_only: value(readFlag, {
     default: false,
@@ -63,13 +49,4 @@ export type ReadFile = (path: string) => string;
 
 export function caOf(file: string | undefined, readFile: ReadFile): { readonly caBundle?: string } {
   return file === undefined ? {} : { caBundle: readFile(file) };
-}
-
-type Defined<T> = { readonly [K in keyof T]?: Exclude<T[K], undefined> };
-
-/** Without what is left out: it has its default. */
-export function defined<T extends object>(values: T): Defined<T>;
-
-export function defined(values: object): object {
-  return Object.fromEntries(Object.entries(values).filter(([, value]) => value !== undefined));
 }

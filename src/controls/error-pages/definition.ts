@@ -10,7 +10,7 @@ import {
   objectName,
 } from '../../control-plane/apis/schema.js';
 import { type FieldProblem, itemPath } from '../../control-plane/apis/validation/field-problem.js';
-import { named, section, value } from '../../shared/formats/options/fields.js';
+import { named, optional, section, value } from '../../shared/formats/options/fields.js';
 import { readFlag, readName, readText } from '../../shared/formats/options/readers.js';
 import {
   configSection,
@@ -20,7 +20,7 @@ import {
   resolvedField,
   type ServiceTarget,
 } from '../control-definition.js';
-import { contentType, PLAIN_TEXT } from '../schema-parts.js';
+import { contentType, flag, PLAIN_TEXT } from '../schema-parts.js';
 import type { ErrorPage } from '../../shared/ir/error-page.js';
 
 const policySchema = Type.Optional(
@@ -57,11 +57,8 @@ const policySchema = Type.Optional(
               'A Service that provides the page and, without keepStatus, its status; it receives the original status in X-Code. body is the fallback. A Service in another namespace needs a ReferenceGrant from TricksterTrafficPolicy.',
           }),
         ),
-        keepStatus: Type.Optional(
-          Type.Boolean({
-            description:
-              'Whether the Service is asked for / and the client keeps the error\'s status, Retry-After, Allow and WWW-Authenticate. By default, and for "unavailable", the client gets the Service\'s status.',
-          }),
+        keepStatus: flag(
+          'Whether the Service is asked for / and the client keeps the error\'s status, Retry-After, Allow and WWW-Authenticate. By default, and for "unavailable", the client gets the Service\'s status.',
         ),
         setHeaders: Type.Optional(
           mapOf(headerValue(), {
@@ -70,11 +67,8 @@ const policySchema = Type.Optional(
           }),
         ),
         contentType,
-        replaceBackends: Type.Optional(
-          Type.Boolean({
-            description:
-              "Whether backend errors are replaced too. By default, only the gateway's own errors are.",
-          }),
+        replaceBackends: flag(
+          "Whether backend errors are replaced too. By default, only the gateway's own errors are.",
         ),
       },
       {
@@ -116,8 +110,8 @@ interface ErrorPageOptions {
 
 const errorPageSection = section(
   {
-    body: Type.Optional(value(readText, { meaning: 'The page, sent verbatim.' })),
-    file: Type.Optional(value(readName, { meaning: 'A file with the page. Reloaded when it changes.' })),
+    body: optional(readText, 'The page, sent verbatim.'),
+    file: optional(readName, 'A file with the page. Reloaded when it changes.'),
     content_type: value(readName, {
       default: PLAIN_TEXT,
       meaning: 'The `Content-Type` of the page.',

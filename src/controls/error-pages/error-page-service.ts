@@ -1,4 +1,4 @@
-import type { UpstreamTarget } from '../../engine/pipeline/exchange/backend/upstream.js';
+import type { ControlServices } from '../../engine/pipeline/access/compiled-control.js';
 import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { writeCdnLoop } from '../../engine/pipeline/exchange/message/cdn-loop.js';
 import { FieldList } from '../../engine/pipeline/exchange/message/fields.js';
@@ -14,7 +14,6 @@ import {
   isAboutContent,
   isForwardable,
 } from '../../engine/pipeline/filters/external-auth/forwardable-fields.js';
-import type { TimerWheel } from '../../engine/base/time/timer-wheel.js';
 import { callService } from '../../engine/pipeline/exchange/attempts/service-call.js';
 import type { ErrorPageSource } from '../../shared/ir/error-page.js';
 import {
@@ -22,11 +21,7 @@ import {
   setEverySpelling,
 } from '../../engine/pipeline/exchange/message/field-spellings.js';
 
-/** The services needed to fetch error pages. */
-export interface PageServices {
-  readonly upstream: (key: string) => UpstreamTarget | undefined;
-  readonly wheel: TimerWheel;
-}
+export type PageServices = Pick<ControlServices, 'upstream' | 'wheel'>;
 
 /** The client has waited for the backend already. */
 const TIMEOUT_MS = 3_000;

@@ -3,7 +3,7 @@ import { Type } from '@sinclair/typebox';
 import { aboutField, detailed, type Message } from '../../shared/causes/problem-message.js';
 import { atomicList, type Described } from '../../control-plane/apis/schema.js';
 import { defineControl, type References, resolvedField, Unresolved } from '../control-definition.js';
-import { header } from '../schema-parts.js';
+import { errorStatus, header } from '../schema-parts.js';
 import { type GeoControl, type GeoRule, restricts } from './config.js';
 
 const countries = (description: string) =>
@@ -32,13 +32,7 @@ const policySchema = Type.Optional(
       denyASNs: systems('Autonomous systems to deny, even if the client is in an allow list.'),
       countryHeader: header('The request header that passes the country to the backend.'),
       asnHeader: header('The request header that passes the AS number to the backend.'),
-      status: Type.Optional(
-        Type.Integer({
-          minimum: 400,
-          maximum: 599,
-          description: 'The status for denied requests. Defaults to 403.',
-        }),
-      ),
+      status: errorStatus('The status for denied requests. Defaults to 403.'),
     },
     { description: 'Allows or denies requests by the country or autonomous system of the client IP.' },
   ),
@@ -118,10 +112,8 @@ function allowsMore(before: GeoControl, after: GeoControl): boolean {
   const listed = ({ rules }: GeoControl, list: 'allow' | 'deny'): ReadonlySet<string> =>
     new Set(rules.flatMap((rule) => rule[list]));
   const [allowed, allowedNow] = [listed(before, 'allow'), listed(after, 'allow')];
-  const isWider = allowed.size > 0 && (allowedNow.size === 0 || hasOthers(allowedNow, allowed));
-  return isWider || hasOthers(listed(before, 'deny'), listed(after, 'deny'));
-}
-
-function hasOthers(values: ReadonlySet<string>, known: ReadonlySet<string>): boolean {
-  return [...values].some((value) => !known.has(value));
+  const isWider =
+    allowed.size > 0 && (allowedNow.size === 0 || [...allowedNow].some((one) => !allowed.has(one)));
+  const deniedNow = listed(after, 'deny');
+  return isWider || [...listed(before, 'deny')].some((one) => !deniedNow.has(one));
 }

@@ -4,13 +4,14 @@ import { aboutField, atField } from '../../shared/causes/problem-message.js';
 import { type Described, objectName, oneOf } from '../../control-plane/apis/schema.js';
 import { formatIp, parseIpRange } from '../../shared/formats/network/ip-range.js';
 import { parseNetworkList } from '../../shared/formats/network/network-list.js';
-import { list, section, value } from '../../shared/formats/options/fields.js';
+import { list, optional, section, value } from '../../shared/formats/options/fields.js';
 import {
   integerWithin,
   oneOf as readOneOf,
   readAddressRange,
   readName,
 } from '../../shared/formats/options/readers.js';
+import { defined } from '../../shared/util/collections/collections.js';
 import {
   type ConfigContext,
   configSection,
@@ -19,7 +20,7 @@ import {
   resolvedField,
   Unresolved,
 } from '../control-definition.js';
-import { badNetworks, networks } from '../schema-parts.js';
+import { badNetworks, errorStatus, networks } from '../schema-parts.js';
 import { addressFilterOf, type IpAcl } from './config.js';
 
 /** The settings of an IP ACL, from a policy or from the configuration file. */
@@ -34,11 +35,16 @@ const IP_ACL_DEFAULTS = {
 
 /** An allow list, even an empty one, denies unlisted addresses by default. */
 export function toIpAcl(key: string, input: IpAclInput): IpAcl {
-  const { allow, deny = [] } = input;
-  const { match = IP_ACL_DEFAULTS.match, source = IP_ACL_DEFAULTS.source } = input;
-  const { action = IP_ACL_DEFAULTS.action, status = IP_ACL_DEFAULTS.status } = input;
+  const {
+    allow,
+    deny = [],
+    match,
+    source,
+    action,
+    status,
+    closedBy,
+  } = { ...IP_ACL_DEFAULTS, ...defined(input) };
   const otherwise = input.default ?? (allow ? 'deny' : 'allow');
-  const { closedBy } = input;
   return {
     key,
     type: 'ip-acl',
@@ -107,13 +113,7 @@ const policySchema = Type.Optional(
             "The address to check: the client IP behind trusted proxies (client_ip, the default) or the connection's peer (peer).",
         }),
       ),
-      status: Type.Optional(
-        Type.Integer({
-          minimum: 400,
-          maximum: 599,
-          description: 'The status for denied requests. Defaults to 403.',
-        }),
-      ),
+      status: errorStatus('The status for denied requests. Defaults to 403.'),
     },
     { description: 'Allows or denies requests by IP address.' },
   ),
@@ -132,13 +132,11 @@ const ipAclSection = section(
   {
     allow: ranges('IP addresses and CIDRs to allow.'),
     deny: ranges('IP addresses and CIDRs to deny.'),
-    allow_file: Type.Optional(
-      value(readName, {
-        meaning:
-          'A file with one IP address or CIDR per line; `#` starts a comment. Reloaded when it changes.',
-      }),
+    allow_file: optional(
+      readName,
+      'A file with one IP address or CIDR per line; `#` starts a comment. Reloaded when it changes.',
     ),
-    deny_file: Type.Optional(value(readName, { meaning: 'A deny list in the same format as `allow_file`.' })),
+    deny_file: optional(readName, 'A deny list in the same format as `allow_file`.'),
     match: value(readOneOf(['longest', 'ordered']), {
       default: IP_ACL_DEFAULTS.match,
       meaning:
@@ -166,8 +164,7 @@ const ipAclSection = section(
   },
   ({ allow_file: allowFile, deny_file: denyFile, ...given }): IpAclOptions => ({
     ...given,
-    ...(allowFile !== undefined && { allowFile }),
-    ...(denyFile !== undefined && { denyFile }),
+    ...defined({ allowFile, denyFile }),
   }),
 );
 

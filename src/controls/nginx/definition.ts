@@ -26,10 +26,10 @@ import {
   settingsOf,
   Unresolved,
 } from '../control-definition.js';
+import { credentialFields, credentialsOf, flag, header } from '../schema-parts.js';
 import type { NginxAuth } from './config.js';
 import { identityHeadersOf } from '../../control-plane/snippets/identity-headers.js';
 import type { NginxCalls } from '../../shared/ir/snippet-controls.js';
-import { credentialFields, credentialsOf, header, flag } from '../schema-parts.js';
 
 const MAX_LENGTH = 262_144;
 /** Every Ingress of a host resolves the backends of all its server snippets. */
@@ -77,20 +77,14 @@ const policySchema = Type.Optional(
           { description: 'The credentials and the user of auth_request in these snippets.' },
         ),
       ),
-      cors: Type.Optional(
-        Type.Boolean({
-          description:
-            'Whether CORS filters respond as ingress-nginx does: to every OPTIONS request, and with all CORS headers on every response. Defaults to false.',
-        }),
+      cors: flag(
+        'Whether CORS filters respond as ingress-nginx does: to every OPTIONS request, and with all CORS headers on every response. Defaults to false.',
       ),
       matchDecodedPath: flag(
         'Whether requests are routed by their decoded path, so that /a%2Fb matches /a/b. The backend gets the original path. Defaults to false.',
       ),
-      dropUnderscoreHeaders: Type.Optional(
-        Type.Boolean({
-          description:
-            'Whether request headers with an underscore in their name are removed. Defaults to false.',
-        }),
+      dropUnderscoreHeaders: flag(
+        'Whether request headers with an underscore in their name are removed. Defaults to false.',
       ),
     },
     {

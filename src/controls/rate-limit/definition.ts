@@ -4,7 +4,7 @@ import { REFILL_MS, type WithRefillInterval } from '../../control-plane/apis/ing
 import { problemWhen } from '../../control-plane/apis/rules/rule.js';
 import { atomicList, duration, oneOf as enumOf } from '../../control-plane/apis/schema.js';
 import { itemPath } from '../../control-plane/apis/validation/field-problem.js';
-import { list, section, value } from '../../shared/formats/options/fields.js';
+import { list, optionalList, section, value } from '../../shared/formats/options/fields.js';
 import {
   integerWithin,
   oneOf,
@@ -15,7 +15,7 @@ import {
 } from '../../shared/formats/options/readers.js';
 import { parseDuration } from '../../shared/util/text/duration.js';
 import { configSection, defineControl, policyField } from '../control-definition.js';
-import { badNetworks, networks } from '../schema-parts.js';
+import { badNetworks, errorStatus, networks } from '../schema-parts.js';
 import type { RateLimit } from './config.js';
 
 const TOKEN = "[A-Za-z0-9!#$%&'*+\\-.^_\\x60|~]+";
@@ -27,10 +27,6 @@ const REQUEST_KEY_PATTERN = `^(client_ip|host|route|user|claim:[!-~]+|(header|co
 const REQUEST_KEYS = 'client_ip, host, route, user, claim:NAME, header:NAME, cookie:NAME, query:NAME';
 
 const REQUEST_KEY = new RegExp(REQUEST_KEY_PATTERN);
-
-function isRequestKey(text: string): boolean {
-  return REQUEST_KEY.test(text);
-}
 
 /** The settings of a rate limit, from a policy or from the configuration file. */
 interface RateLimitInput extends WithRefillInterval {
@@ -99,13 +95,7 @@ const policySchema = Type.Optional(
         ),
         connections: count('The maximum number of concurrent requests, including WebSockets.'),
         exceptAddresses: networks(256, 'Client IPs and CIDRs that are exempt from the limit.'),
-        status: Type.Optional(
-          Type.Integer({
-            minimum: 400,
-            maximum: 599,
-            description: 'The status for requests over the limit. Defaults to 429.',
-          }),
-        ),
+        status: errorStatus('The status for requests over the limit. Defaults to 429.'),
       },
       {
         'x-kubernetes-validations': [
@@ -130,7 +120,7 @@ const policySchema = Type.Optional(
 );
 
 const readRequestKey: Reader<string> = (given) =>
-  typeof given === 'string' && isRequestKey(given)
+  typeof given === 'string' && REQUEST_KEY.test(given)
     ? { value: given }
     : { problem: `must be one of ${REQUEST_KEYS}` };
 
@@ -160,11 +150,7 @@ const rateLimiterSection = section(
     }),
     count: value(oneOf(['all', 'backend']), { default: 'All', meaning: COUNT_MEANING }),
     connections: countOption('The maximum number of concurrent requests, including WebSockets.'),
-    except_addresses: Type.Optional(
-      list(value(readAddressRange, { meaning: '' }), {
-        meaning: 'Client IPs and CIDRs that are exempt from the limit.',
-      }),
-    ),
+    except_addresses: optionalList(readAddressRange, 'Client IPs and CIDRs that are exempt from the limit.'),
     status: value(integerWithin(400, 599), {
       default: RATE_LIMIT_DEFAULTS.status,
       meaning: 'The status for requests over the limit.',

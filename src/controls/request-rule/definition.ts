@@ -1,8 +1,7 @@
-import { Type } from '@sinclair/typebox';
-
 import type { RewriteInstruction } from '../../shared/formats/http/rewrite-instruction.js';
-import { list, named, section, value } from '../../shared/formats/options/fields.js';
+import { list, named, optional, section, value } from '../../shared/formats/options/fields.js';
 import { integerWithin, oneOf, type Reader, readName } from '../../shared/formats/options/readers.js';
+import { defined } from '../../shared/util/collections/collections.js';
 import { type ConfigContext, configSection, defineControl } from '../control-definition.js';
 import { readRewriter } from '../request-rewriter/definition.js';
 import {
@@ -33,22 +32,18 @@ const readMatch: Reader<string> = (given) =>
     ? { value: String(given) }
     : { problem: 'must be a string or a number' };
 
-const rewriterName = (meaning: string) => Type.Optional(value(readName, { meaning }));
-const redirectUrl = (meaning: string) => Type.Optional(value(readName, { meaning }));
-
 const ruleCaseSection = section(
   {
     matches: list(value(readMatch, { meaning: '' }), {
       minItems: 1,
       meaning: 'The case applies if any of these values matches.',
     }),
-    req_rewriter_name: rewriterName('The entry of `request_rewriters` to apply to matching requests.'),
-    redirect_url: redirectUrl('Redirects matching requests to this URL with 302.'),
+    req_rewriter_name: optional(readName, 'The entry of `request_rewriters` to apply to matching requests.'),
+    redirect_url: optional(readName, 'Redirects matching requests to this URL with 302.'),
   },
   ({ matches, req_rewriter_name: name, redirect_url: url }): RuleCaseOptions => ({
     matches,
-    ...(name !== undefined && { rewriterName: name }),
-    ...(url !== undefined && { redirectUrl: url }),
+    ...defined({ rewriterName: name, redirectUrl: url }),
   }),
 );
 
@@ -57,14 +52,12 @@ const ruleSection = section(
     input_source: value(oneOf(RULE_SOURCES), {
       meaning: `The part of the request to inspect: \`${RULE_SOURCES.join('`, `')}\` (the authenticated user).`,
     }),
-    input_key: Type.Optional(value(readName, { meaning: 'The name of the `param` or `header`.' })),
+    input_key: optional(readName, 'The name of the `param` or `header`.'),
     input_type: value(oneOf(['string', 'num', 'bool']), {
       default: 'string',
       meaning: 'The type that `eq` compares values as.',
     }),
-    input_delimiter: Type.Optional(
-      value(readName, { meaning: 'The delimiter that splits the input into parts.' }),
-    ),
+    input_delimiter: optional(readName, 'The delimiter that splits the input into parts.'),
     input_index: value(integerWithin(-100, 100), {
       default: 0,
       meaning: 'The part to use, numbered from 0; -1 is the last.',
@@ -81,12 +74,19 @@ const ruleSection = section(
       meaning: 'The divisor for `modulo`.',
     }),
     cases: named(ruleCaseSection, { named: 'case', default: {} }),
-    ingress_req_rewriter_name: rewriterName(
+    ingress_req_rewriter_name: optional(
+      readName,
       'The entry of `request_rewriters` to apply to all requests before matching.',
     ),
-    egress_req_rewriter_name: rewriterName('The entry of `request_rewriters` to apply to all requests last.'),
-    nomatch_req_rewriter_name: rewriterName('The entry of `request_rewriters` to apply if no case matches.'),
-    redirect_url: redirectUrl('Redirects requests that match no case to this URL with 302.'),
+    egress_req_rewriter_name: optional(
+      readName,
+      'The entry of `request_rewriters` to apply to all requests last.',
+    ),
+    nomatch_req_rewriter_name: optional(
+      readName,
+      'The entry of `request_rewriters` to apply if no case matches.',
+    ),
+    redirect_url: optional(readName, 'Redirects requests that match no case to this URL with 302.'),
   },
   (given): RuleOptions => ({
     input: {

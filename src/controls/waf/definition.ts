@@ -7,7 +7,7 @@ import { size } from '../../control-plane/apis/policy/cache-policy-parts.js';
 import { problemWhen } from '../../control-plane/apis/rules/rule.js';
 import { atomicList, type Described, oneOf } from '../../control-plane/apis/schema.js';
 import type { FieldProblem } from '../../control-plane/apis/validation/field-problem.js';
-import { list, section, value } from '../../shared/formats/options/fields.js';
+import { list, optional, section, value } from '../../shared/formats/options/fields.js';
 import {
   integerWithin,
   oneOf as readOneOf,
@@ -262,21 +262,18 @@ const readFormed =
   (given) =>
     typeof given === 'string' && pattern.test(given) ? { value: given } : { problem: `must be ${form}` };
 
-const optional = <T>(read: Reader<T>, meaning: string, otherwise?: string) =>
-  Type.Optional(value(read, { meaning, ...(otherwise !== undefined && { otherwise }) }));
-
-const optionalList = <T>(read: Reader<T>, meaning: string) =>
+const nonEmptyList = <T>(read: Reader<T>, meaning: string) =>
   Type.Optional(list(value(read, { meaning: '' }), { meaning, minItems: 1 }));
 
 const exclusionSection = section(
   {
     host: optional(readFormed(FORMS.host), MEANINGS.host),
     path: optional(readFormed(FORMS.path), MEANINGS.path),
-    rules: optionalList(integerWithin(1, MAX_RULE_ID), MEANINGS.ruleIds),
-    tags: optionalList(readFormed(FORMS.tag), MEANINGS.tags),
-    arguments: optionalList(readFormed(FORMS.field), MEANINGS.arguments),
-    cookies: optionalList(readFormed(FORMS.field), MEANINGS.cookies),
-    headers: optionalList(readFormed(FORMS.field), MEANINGS.headers),
+    rules: nonEmptyList(integerWithin(1, MAX_RULE_ID), MEANINGS.ruleIds),
+    tags: nonEmptyList(readFormed(FORMS.tag), MEANINGS.tags),
+    arguments: nonEmptyList(readFormed(FORMS.field), MEANINGS.arguments),
+    cookies: nonEmptyList(readFormed(FORMS.field), MEANINGS.cookies),
+    headers: nonEmptyList(readFormed(FORMS.field), MEANINGS.headers),
   },
   (exclusion): WafExclusion => exclusion,
 );
@@ -287,10 +284,10 @@ const wafSection = section(
     core_rule_set: value(readFlag, { default: true, meaning: MEANINGS.coreRuleSet }),
     paranoia_level: optional(integerWithin(1, 4), MEANINGS.paranoiaLevel, '1'),
     threshold: optional(integerWithin(1, 100_000), MEANINGS.threshold, '5'),
-    allowed_methods: optionalList(readFormed(FORMS.method), MEANINGS.allowedMethods),
-    allowed_content_types: optionalList(readFormed(FORMS.type), MEANINGS.allowedContentTypes),
-    additional_content_types: optionalList(readFormed(FORMS.type), MEANINGS.additionalContentTypes),
-    applications: optionalList(readOneOf(APPLICATIONS), MEANINGS.applications),
+    allowed_methods: nonEmptyList(readFormed(FORMS.method), MEANINGS.allowedMethods),
+    allowed_content_types: nonEmptyList(readFormed(FORMS.type), MEANINGS.allowedContentTypes),
+    additional_content_types: nonEmptyList(readFormed(FORMS.type), MEANINGS.additionalContentTypes),
+    applications: nonEmptyList(readOneOf(APPLICATIONS), MEANINGS.applications),
     exclusions: Type.Optional(list(exclusionSection, { meaning: MEANINGS.exclusions })),
     rules_file: optional(
       readName,

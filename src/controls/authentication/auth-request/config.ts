@@ -39,8 +39,9 @@ export interface AuthRequest {
 
 export interface SignIn {
   /**
-   * The sign-in URL: absolute, or a path on the requested host. `{host}`, `{scheme}`, `{path}` and `{url}`
-   * are replaced with the values of the request. The last two are encoded for use in a query string.
+   * The sign-in URL: absolute, or a path on the requested host. `{host}`, `{scheme}`, `{method}`, `{path}` and `{url}`
+   * are replaced with the values of the request. The last two are encoded for use in a query string. `{$name}` is
+   * replaced with a variable of the policy's nginx snippets.
    */
   readonly url: string;
   /** The query parameter that carries the return URL, unless `url` already contains it. */

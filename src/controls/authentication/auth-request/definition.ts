@@ -7,12 +7,15 @@ import {
   headerValue,
   mapOf,
 } from '../../../control-plane/apis/schema.js';
-import { list, named, section, value } from '../../../shared/formats/options/fields.js';
-import { readDuration, readName, readText } from '../../../shared/formats/options/readers.js';
+import { named, optional, optionalList, section, value } from '../../../shared/formats/options/fields.js';
+import { readDuration, readFlag, readName, readText } from '../../../shared/formats/options/readers.js';
+import { defined } from '../../../shared/util/collections/collections.js';
 import { SecretBytes } from '../../../shared/util/secret-bytes.js';
 import { parseDuration } from '../../../shared/util/text/duration.js';
 import type { References, ServiceSettings } from '../../control-definition.js';
 import {
+  credentialFields,
+  credentialsOf,
   flag,
   header,
   headerNames,
@@ -22,22 +25,9 @@ import {
   serviceAddress,
   text,
   unknownParts,
-  credentialFields,
-  credentialsOf,
 } from '../../schema-parts.js';
 import { type MethodContext, type MethodDefinition, toRequestPart } from '../method-definition.js';
-import {
-  caOf,
-  defined,
-  durationOption,
-  flagOption,
-  type MethodOptions,
-  nameOption,
-  namesOption,
-  readAddress,
-  type ReadFile,
-  readPart,
-} from '../options.js';
+import { caOf, type MethodOptions, readAddress, type ReadFile, readPart } from '../options.js';
 import type { AuthRequest, ResponseMemory } from './config.js';
 
 const durations = Type.Object({
@@ -151,44 +141,39 @@ export const serviceSchema = Type.Optional(
 const serviceSection = section(
   {
     url: value(readAddress, { meaning: 'The URL of the authentication service.' }),
-    ca_file: nameOption('CA certificates that verify the service.'),
-    method: Type.Optional(
-      value(readName, { meaning: 'The method of the authentication request.', otherwise: '`GET`' }),
+    ca_file: optional(readName, 'CA certificates that verify the service.'),
+    method: optional(readName, 'The method of the authentication request.', '`GET`'),
+    timeout: optional(readDuration, 'The timeout of the authentication request.', '`10s`'),
+    request_headers: optionalList(readName, 'The request headers to send to the service.', 'all'),
+    credential_cookies: optionalList(
+      readName,
+      'The cookies that only the service receives. A name may end with `*`.',
     ),
-    timeout: durationOption('The timeout of the authentication request.', '`10s`'),
-    request_headers: Type.Optional(
-      list(value(readName, { meaning: '' }), {
-        meaning: 'The request headers to send to the service.',
-        otherwise: 'all',
-      }),
-    ),
-    credential_cookies: namesOption('The cookies that only the service receives. A name may end with `*`.'),
-    credential_headers: namesOption('The request headers that only the service receives.'),
+    credential_headers: optionalList(readName, 'The request headers that only the service receives.'),
     set_headers: Type.Optional(
       named(value(readText, { meaning: '' }), {
         named: 'header',
         meaning: 'Additional headers to send to the service.',
       }),
     ),
-    response_headers: namesOption("Headers to copy from the service's response to the backend request."),
-    client_headers: Type.Optional(
-      list(value(readName, { meaning: '' }), {
-        meaning: "Headers to copy from the service's response to the client's response.",
-        otherwise: '`[Set-Cookie]`',
-      }),
+    response_headers: optionalList(
+      readName,
+      "Headers to copy from the service's response to the backend request.",
     ),
-    user_header: nameOption("The header in the service's response that identifies the user."),
-    signin_url: nameOption(
+    client_headers: optionalList(
+      readName,
+      "Headers to copy from the service's response to the client's response.",
+      '`[Set-Cookie]`',
+    ),
+    user_header: optional(readName, "The header in the service's response that identifies the user."),
+    signin_url: optional(
+      readName,
       'Where to [redirect clients](../guides/external-auth.md#the-sign-in-url) when the service returns 401.',
     ),
-    signin_redirect_param: Type.Optional(
-      value(readName, { meaning: 'The query parameter for the return URL.', otherwise: '`rd`' }),
-    ),
-    cache_key: Type.Optional(
-      list(value(readPart(['client_ip', 'host', 'method', 'path']), { meaning: '' }), {
-        meaning:
-          "The key for caching decisions: `client_ip`, `host`, `method`, `path`, `header:NAME`, `cookie:NAME` or `query:NAME`. The rules of a policy's `service.cache` apply.",
-      }),
+    signin_redirect_param: optional(readName, 'The query parameter for the return URL.', '`rd`'),
+    cache_key: optionalList(
+      readPart(['client_ip', 'host', 'method', 'path']),
+      "The key for caching decisions: `client_ip`, `host`, `method`, `path`, `header:NAME`, `cookie:NAME` or `query:NAME`. The rules of a policy's `service.cache` apply.",
     ),
     cache_duration: Type.Optional(
       named(value(readDuration, { meaning: '' }), {
@@ -199,7 +184,8 @@ const serviceSection = section(
         otherwise: '`5m` for 200, 202 and 401',
       }),
     ),
-    fail_open: flagOption(
+    fail_open: optional(
+      readFlag,
       'Allows requests if the service is unreachable, times out or responds with 5xx. The service must not respond with 5xx to bad input.',
       '`false`',
     ),

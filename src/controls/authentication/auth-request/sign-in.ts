@@ -1,15 +1,5 @@
 import type { AuthExchange } from '../../../engine/pipeline/exchange/exchange.js';
-
-export interface SignIn {
-  /**
-   * The sign-in URL: absolute, or a path on the requested host. `{host}`, `{scheme}`, `{method}`, `{path}`
-   * and `{url}` are replaced with the values of the request. The last two are encoded for use in a query
-   * string. `{$name}` is replaced with a variable of the policy's nginx snippets.
-   */
-  readonly url: string;
-  /** The query parameter that receives the return URL, unless `url` already has it. */
-  readonly parameter: string;
-}
+import type { SignIn } from './config.js';
 
 /**
  * Whether the request is a page navigation. Images and script calls cannot sign in. Browsers mark them

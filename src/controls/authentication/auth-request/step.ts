@@ -12,7 +12,6 @@ import {
 } from '../../../engine/pipeline/filters/external-auth/forwardable-fields.js';
 import { AuthSnippetRun } from '../../../engine/scripting/snippets/auth-snippet.js';
 import type { TimerWheel } from '../../../engine/base/time/timer-wheel.js';
-import type { Block } from '../../../shared/ir/snippet.js';
 import {
   ANONYMOUS,
   type Authenticator,
@@ -20,14 +19,14 @@ import {
   type Verdict,
   CLIENT_LEFT,
 } from '../../../engine/pipeline/exchange/authentication/authenticator.js';
+import type { Revealed } from '../../../shared/util/revealed.js';
 import type { MethodStep } from '../authenticator.js';
 import { ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
 import { IdentityFields } from '../../../engine/pipeline/exchange/message/identity-fields.js';
 import type { AuthRequest, RequestPart } from './config.js';
 import { decisionKeyOf, isCredential, targetKeyOf } from './decision-key.js';
 import { hasFailed, needsProbe, OutageCheck } from './outage.js';
-import { isNavigation, type SignIn, signInLocation } from './sign-in.js';
-import type { ServiceCredentials } from '../../../shared/ir/access-control.js';
+import { isNavigation, signInLocation } from './sign-in.js';
 import {
   type AuthOutcome,
   callAuthService,
@@ -48,7 +47,7 @@ import {
   type RoutedRequest,
 } from '../../../engine/pipeline/exchange/authentication/request-description.js';
 
-export interface AuthRequestOptions {
+export interface AuthRequestOptions extends Omit<Revealed<AuthRequest>, 'type' | 'service' | 'memory'> {
   readonly upstream: () => UpstreamTarget | undefined;
   /** The key of the control. */
   readonly key: string;
@@ -58,26 +57,7 @@ export interface AuthRequestOptions {
   readonly authority?: string | undefined;
   /** The path and query string of the authentication request. */
   readonly path: string;
-  /** Default: the method of the client's request. */
-  readonly method?: string | undefined;
-  readonly timeoutMs: number;
-  /** The request headers that are forwarded to the service. Default: all. */
-  readonly requestHeaders?: readonly string[] | undefined;
-  readonly credentials?: ServiceCredentials | undefined;
-  /** Additional headers sent to the service. */
-  readonly setHeaders: readonly { readonly name: string; readonly value: string }[];
-  /** The headers of the service's response that are passed to the backend. */
-  readonly responseHeaders: readonly string[];
-  /** The headers of the service's response that are added to the backend's response for the client. */
-  readonly clientHeaders: readonly string[];
-  /** The header of the service's response that names the user. */
-  readonly userHeader?: string | undefined;
-  readonly signIn?: SignIn | undefined;
-  readonly snippet?: Block | undefined;
-  readonly snippetHeaders?: readonly string[] | undefined;
   readonly memory?: DecisionCache | undefined;
-  /** Whether requests are allowed while the service does not respond. */
-  readonly failOpen: boolean;
   readonly now: () => number;
 }
 
@@ -110,8 +90,8 @@ export class ServiceAuthenticator implements Authenticator {
   readonly identityFields: IdentityFields;
   readonly strip: ((request: RequestHead) => void) | undefined;
   readonly #options: AuthRequestOptions;
-  readonly #known = new ExpiringMap<AuthOutcome>(MAX_REMEMBERED);
-  readonly #pending = new Map<string, { readonly target: string; readonly learnt: Promise<Outcome> }>();
+  readonly #decisions = new ExpiringMap<AuthOutcome>(MAX_REMEMBERED);
+  readonly #pending = new Map<string, { readonly target: string; readonly decision: Promise<Outcome> }>();
   readonly #outage = new OutageCheck();
   readonly #responseHeaders: readonly string[];
   /** The headers by which the service names a user. */
@@ -164,11 +144,11 @@ export class ServiceAuthenticator implements Authenticator {
     // Without identity headers, the admission of a public path looks like that of a login.
     const key = this.#userHeaders.length === 0 ? listed + target : listed;
     const nowMs = this.#options.now();
-    const known = this.#known.get(key, nowMs) ?? this.#known.get(key + target, nowMs);
-    if (known) return known;
+    const cached = this.#decisions.get(key, nowMs) ?? this.#decisions.get(key + target, nowMs);
+    if (cached) return cached;
     const pending = this.#pending.get(key);
     if (!pending) return this.#learn(key, target, this.#callService(exchange, run), memory);
-    return pending.learnt.then((outcome) => {
+    return pending.decision.then((outcome) => {
       const applies =
         this.#isShared(outcome, memory.key) &&
         (pending.target === target || !this.#admitsWithoutIdentity(outcome));
@@ -178,7 +158,7 @@ export class ServiceAuthenticator implements Authenticator {
 
   /** Requests with the same key wait for the same response. */
   #learn(key: string, target: string, response: Promise<Outcome>, memory: DecisionCache): Promise<Outcome> {
-    const learnt = response.then((outcome) => {
+    const decision = response.then((outcome) => {
       this.#pending.delete(key);
       const durationMs = memory.durations.get(outcome.status) ?? 0;
       // A response that sets a cookie is not cached, because the cookie is meant for one response only.
@@ -188,15 +168,15 @@ export class ServiceAuthenticator implements Authenticator {
         !setsCookie(outcome) &&
         this.#isShared(outcome, memory.key)
       )
-        this.#known.set(
+        this.#decisions.set(
           this.#admitsWithoutIdentity(outcome) ? key + target : key,
           outcome,
           this.#options.now() + durationMs,
         );
       return outcome;
     });
-    this.#pending.set(key, { target, learnt });
-    return learnt;
+    this.#pending.set(key, { target, decision });
+    return decision;
   }
 
   /** Whether an outcome also applies to the other requests with its key, both waiting and later ones. */

@@ -7,13 +7,13 @@ import {
   type PasswordList,
   passwordsOf,
 } from '../../../shared/formats/credentials/htpasswd.js';
-import { named, value } from '../../../shared/formats/options/fields.js';
-import { oneOf, readText } from '../../../shared/formats/options/readers.js';
+import { named, optional, value } from '../../../shared/formats/options/fields.js';
+import { oneOf, readName, readText } from '../../../shared/formats/options/readers.js';
 import { SecretBytes } from '../../../shared/util/secret-bytes.js';
 import { type References, Unresolved } from '../../control-definition.js';
 import { flag, header, text } from '../../schema-parts.js';
 import { DEFAULT_REALM, type MethodDefinition } from '../method-definition.js';
-import { type MethodOptions, nameOption, type ReadFile } from '../options.js';
+import type { MethodOptions, ReadFile } from '../options.js';
 import type { BasicAuth } from './config.js';
 
 /** Users with passwords. */
@@ -44,12 +44,12 @@ export const basicKeys = {
       meaning: "The user's password, as an htpasswd hash or in plaintext.",
     }),
   ),
-  users_file: nameOption('A file of users. Reloaded when it changes.'),
+  users_file: optional(readName, 'A file of users. Reloaded when it changes.'),
   users_file_format: value(oneOf(['htpasswd', 'csv']), {
     default: 'htpasswd',
     meaning: 'The format of `users_file`: `htpasswd` (`user:hash`) or `csv` (`user,password`).',
   }),
-  user_header: nameOption('The request header that passes the username to the backend (`basic`).'),
+  user_header: optional(readName, 'The request header that passes the username to the backend (`basic`).'),
 };
 
 type Options = MethodOptions<typeof basicKeys>;

@@ -22,16 +22,9 @@ const RIGHT_MS = 5 * 60_000;
 const WRONG_MS = 10_000;
 const MAX_REMEMBERED = 10_000;
 
-export interface BasicOptions {
-  readonly realm: string;
+export interface BasicOptions extends Omit<BasicAuth, 'type' | 'users'> {
   /** User → stored password. */
   readonly users: ReadonlyMap<string, string>;
-  /** Whether browsers should prompt for a password. */
-  readonly prompt: boolean;
-  /** The backend gets the credentials as well. */
-  readonly forwardCredentials: boolean;
-  /** The header that passes the user name to the backend. */
-  readonly userHeader?: string | undefined;
   readonly verifier: PasswordVerifier;
   /** Returns a time in ms from an arbitrary origin. */
   readonly now: () => number;

@@ -2,21 +2,13 @@ import { Type } from '@sinclair/typebox';
 
 import { atField } from '../../../shared/causes/problem-message.js';
 import { type Described, objectName, oneOf } from '../../../control-plane/apis/schema.js';
-import { named, section, value } from '../../../shared/formats/options/fields.js';
-import { readName } from '../../../shared/formats/options/readers.js';
+import { named, optional, optionalList, section, value } from '../../../shared/formats/options/fields.js';
+import { readFlag, readName } from '../../../shared/formats/options/readers.js';
+import { defined } from '../../../shared/util/collections/collections.js';
 import { type References, Unresolved } from '../../control-definition.js';
 import { flag, header, text, texts } from '../../schema-parts.js';
 import type { MethodDefinition } from '../method-definition.js';
-import {
-  addressOption,
-  caOf,
-  defined,
-  flagOption,
-  type MethodOptions,
-  nameOption,
-  namesOption,
-  type ReadFile,
-} from '../options.js';
+import { caOf, type MethodOptions, readAddress, type ReadFile } from '../options.js';
 import type { CertificatePart, ClientCertificateAuth } from './config.js';
 
 /** Certificates of TLS connections. */
@@ -100,17 +92,20 @@ export const clientCertificateSchema = Type.Optional(
 
 const certificateSection = section(
   {
-    required: flagOption('Rejects requests without a valid certificate.', '`true`'),
-    ca_file: Type.Optional(
-      value(readName, {
-        meaning: 'CA certificates that verify client certificates.',
-        otherwise: "the Gateway's verification",
-      }),
+    required: optional(readFlag, 'Rejects requests without a valid certificate.', '`true`'),
+    ca_file: optional(
+      readName,
+      'CA certificates that verify client certificates.',
+      "the Gateway's verification",
     ),
-    names: namesOption(
+    names: optionalList(
+      readName,
       'The certificate must contain one of these subjectAltNames. `*.a.example` matches any subdomain.',
     ),
-    subject: nameOption('An RE2 pattern that must match the whole subject, such as `CN=alice,O=Example`.'),
+    subject: optional(
+      readName,
+      'An RE2 pattern that must match the whole subject, such as `CN=alice,O=Example`.',
+    ),
     headers: Type.Optional(
       named(value(readName, { meaning: '' }), {
         named: 'part',
@@ -120,7 +115,7 @@ const certificateSection = section(
         meaning: 'The request header that passes this certificate detail to the backend.',
       }),
     ),
-    refusal_url: addressOption('The URL that rejected clients are redirected to.'),
+    refusal_url: optional(readAddress, 'The URL that rejected clients are redirected to.'),
   },
   (given) => given,
   {},

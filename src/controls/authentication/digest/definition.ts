@@ -28,11 +28,7 @@ export const digestSchema = Type.Optional(
 
 type Spec = Described<typeof digestSchema>;
 
-interface DigestSettings {
-  readonly realm: string;
-  /** A JSON object: user → MD5 of `user:realm:password`. */
-  readonly users: SecretBytes;
-}
+type DigestSettings = Omit<DigestAuth, 'type'>;
 
 export const digestMethod: MethodDefinition<Spec, DigestSettings, DigestAuth> = {
   field: 'digest',

@@ -5,8 +5,22 @@ import { atomicList, type Described, duration, oneOf } from '../../../control-pl
 import { type FieldProblem, itemPath } from '../../../control-plane/apis/validation/field-problem.js';
 import { toRequirements } from '../../../shared/formats/credentials/claim-checks.js';
 import { publicKeysOf } from '../../../shared/formats/credentials/public-keys.js';
-import { list, named, section, value } from '../../../shared/formats/options/fields.js';
-import { oneOf as readOneOf, readName, readText } from '../../../shared/formats/options/readers.js';
+import {
+  list,
+  named,
+  optional,
+  optionalList,
+  section,
+  value,
+} from '../../../shared/formats/options/fields.js';
+import {
+  oneOf as readOneOf,
+  readDuration,
+  readFlag,
+  readName,
+  readText,
+} from '../../../shared/formats/options/readers.js';
+import { defined } from '../../../shared/util/collections/collections.js';
 import { parseDuration } from '../../../shared/util/text/duration.js';
 import { type References, type ServiceSettings, Unresolved } from '../../control-definition.js';
 import {
@@ -27,18 +41,7 @@ import {
   type MethodDefinition,
   toRequestPart,
 } from '../method-definition.js';
-import {
-  addressOption,
-  caOf,
-  defined,
-  durationOption,
-  flagOption,
-  type MethodOptions,
-  nameOption,
-  namesOption,
-  type ReadFile,
-  readPart,
-} from '../options.js';
+import { caOf, type MethodOptions, readAddress, type ReadFile, readPart } from '../options.js';
 import type { JwtAuth, TokenLocation } from './config.js';
 import { tokenPrefixOf } from '../../../shared/ir/access-control.js';
 
@@ -141,26 +144,24 @@ const readAlgorithm = readOneOf(
 
 const jwtSection = section(
   {
-    issuer: nameOption('The required value of the `iss` claim.'),
-    additional_issuers: namesOption('Additional accepted values of `iss`, with the same keys and audiences.'),
-    audiences: namesOption('The `aud` claim must contain one of these values.'),
-    algorithms: Type.Optional(
-      list(value(readAlgorithm, { meaning: '' }), {
-        meaning: 'The allowed signature algorithms.',
-        otherwise: 'all asymmetric algorithms',
-      }),
+    issuer: optional(readName, 'The required value of the `iss` claim.'),
+    additional_issuers: optionalList(
+      readName,
+      'Additional accepted values of `iss`, with the same keys and audiences.',
     ),
-    keys_url: addressOption("The URL of the issuer's key set (JWKS)."),
-    keys_file: nameOption(
+    audiences: optionalList(readName, 'The `aud` claim must contain one of these values.'),
+    algorithms: optionalList(readAlgorithm, 'The allowed signature algorithms.', 'all asymmetric algorithms'),
+    keys_url: optional(readAddress, "The URL of the issuer's key set (JWKS)."),
+    keys_file: optional(
+      readName,
       'A file with a JSON Web Key Set or PEM keys, instead of `keys_url`. Reloaded when it changes.',
     ),
-    ca_file: nameOption('CA certificates that verify `keys_url`.'),
-    leeway: durationOption('The allowed clock skew.', '`30s`'),
-    token_from: Type.Optional(
-      list(value(readPart([]), { meaning: '' }), {
-        meaning: 'Where to look for the token: `header:NAME`, `cookie:NAME` or `query:NAME`.',
-        otherwise: '`[header:Authorization]`',
-      }),
+    ca_file: optional(readName, 'CA certificates that verify `keys_url`.'),
+    leeway: optional(readDuration, 'The allowed clock skew.', '`30s`'),
+    token_from: optionalList(
+      readPart([]),
+      'Where to look for the token: `header:NAME`, `cookie:NAME` or `query:NAME`.',
+      '`[header:Authorization]`',
     ),
     required_claims: Type.Optional(
       named(list(value(readText, { meaning: '' }), { meaning: '' }), {
@@ -168,17 +169,15 @@ const jwtSection = section(
         meaning: 'Claims that the token must have, each with one of the listed values.',
       }),
     ),
-    required_scopes: namesOption('Scopes that the token must have.'),
+    required_scopes: optionalList(readName, 'Scopes that the token must have.'),
     claim_headers: Type.Optional(
       named(value(readName, { meaning: '' }), {
         named: 'claim',
         meaning: 'The request header that passes this claim to the backend.',
       }),
     ),
-    user_claim: Type.Optional(
-      value(readName, { meaning: 'The claim that identifies the user.', otherwise: '`sub`' }),
-    ),
-    allow_id_tokens: flagOption('Accepts OpenID Connect ID tokens as bearer tokens.', '`false`'),
+    user_claim: optional(readName, 'The claim that identifies the user.', '`sub`'),
+    allow_id_tokens: optional(readFlag, 'Accepts OpenID Connect ID tokens as bearer tokens.', '`false`'),
   },
   (given) => given,
   {},

@@ -2,24 +2,18 @@ import { Type } from '@sinclair/typebox';
 
 import { atField } from '../../../shared/causes/problem-message.js';
 import { problemWhen } from '../../../control-plane/apis/rules/rule.js';
-import {
-  atomicList,
-  type Described,
-  duration,
-  mapOf,
-  objectName,
-  oneOf,
-} from '../../../control-plane/apis/schema.js';
+import { atomicList, type Described, duration, mapOf, oneOf } from '../../../control-plane/apis/schema.js';
 import type { FieldProblem } from '../../../control-plane/apis/validation/field-problem.js';
 import { isOpenToAllTenants, toRequirements } from '../../../shared/formats/credentials/claim-checks.js';
 import { providerOrigins } from '../../../shared/formats/credentials/provider-origins.js';
+import { defined } from '../../../shared/util/collections/collections.js';
 import { SecretBytes } from '../../../shared/util/secret-bytes.js';
 import { parseDuration } from '../../../shared/util/text/duration.js';
 import { type References, type ServiceSettings, Unresolved } from '../../control-definition.js';
-import { flag, headersFor, serviceAddress, text, texts } from '../../schema-parts.js';
+import { flag, headersFor, keyOf, serviceAddress, text, texts } from '../../schema-parts.js';
 import { requiredClaim } from '../jwt/definition.js';
 import type { MethodContext, MethodDefinition } from '../method-definition.js';
-import { caOf, defined, type MethodOptions, type ReadFile } from '../options.js';
+import { caOf, type MethodOptions, type ReadFile } from '../options.js';
 import type { OidcAuth } from './config.js';
 import { CLIENT_AUTH_METHODS, type oidcKeys } from './options.js';
 
@@ -48,25 +42,14 @@ export const oidcSchema = Type.Optional(
         'a URL such as "https://login.example.com"',
         'The issuer URL, from which the endpoints are discovered. http needs backendRef.',
       ),
-      clientID: Type.Optional(
-        Type.String({ minLength: 1, maxLength: 1024, description: 'The client ID at the provider.' }),
+      clientID: text('The client ID at the provider.'),
+      clientIDFrom: keyOf(
+        'The client ID, from a Secret in the same namespace. Set it or clientID.',
+        'client-id',
       ),
-      clientIDFrom: Type.Optional(
-        Type.Object(
-          { name: objectName(), key: Type.String({ default: 'client-id', minLength: 1, maxLength: 253 }) },
-          { description: 'The client ID, from a Secret in the same namespace. Set it or clientID.' },
-        ),
-      ),
-      clientSecret: Type.Optional(
-        Type.Object(
-          {
-            name: objectName(),
-            key: Type.String({ default: 'client-secret', minLength: 1, maxLength: 253 }),
-          },
-          {
-            description: 'The client secret, from a Secret in the same namespace. A public client has none.',
-          },
-        ),
+      clientSecret: keyOf(
+        'The client secret, from a Secret in the same namespace. A public client has none.',
+        'client-secret',
       ),
       clientAuthMethod: Type.Optional(
         oneOf(CLIENT_AUTH_METHODS, {

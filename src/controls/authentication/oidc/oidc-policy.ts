@@ -15,15 +15,8 @@ import { Sessions } from './sessions.js';
 import type { SharedRefreshes } from './shared-refreshes.js';
 
 /** The compiled parts of one policy. */
-export interface OidcPolicy {
-  readonly issuer: string;
-  readonly clientId: string;
+export interface OidcPolicy extends Revealed<OidcAuth> {
   readonly callbackPath: string;
-  readonly logoutPath: string;
-  readonly backChannelLogoutPath?: string | undefined;
-  readonly logoutUrl?: string | undefined;
-  readonly postLogoutUrl?: string | undefined;
-  readonly claimHeaders: readonly { readonly header: string }[];
   readonly provider: Provider;
   readonly cookies: SessionCookies;
   readonly logins: Logins;

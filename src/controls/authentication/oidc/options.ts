@@ -2,14 +2,23 @@
 
 import { Type } from '@sinclair/typebox';
 
-import { list, named, section, value } from '../../../shared/formats/options/fields.js';
+import {
+  list,
+  named,
+  optional,
+  optionalList,
+  section,
+  value,
+} from '../../../shared/formats/options/fields.js';
 import {
   oneOf as readOneOf,
+  readDuration,
   type Reader,
+  readFlag,
   readName,
   readText,
 } from '../../../shared/formats/options/readers.js';
-import { addressOption, durationOption, flagOption, nameOption, readAddress } from '../options.js';
+import { readAddress } from '../options.js';
 
 export const CLIENT_AUTH_METHODS = ['client_secret_basic', 'client_secret_post', 'none'] as const;
 
@@ -25,15 +34,14 @@ const oidcSection = section(
   {
     issuer: value(readAddress, { meaning: 'The issuer URL, from which the endpoints are discovered.' }),
     client_id: value(readName, { meaning: 'The client ID at the provider.' }),
-    client_secret_file: nameOption(
+    client_secret_file: optional(
+      readName,
       'A file with the client secret. Reloaded when it changes. A public client has none.',
     ),
-    client_auth_method: Type.Optional(
-      value(readOneOf(CLIENT_AUTH_METHODS), {
-        meaning:
-          'How the client authenticates at the token endpoint: `client_secret_basic`, `client_secret_post` or `none`.',
-        otherwise: '`client_secret_post` if the provider lists it',
-      }),
+    client_auth_method: optional(
+      readOneOf(CLIENT_AUTH_METHODS),
+      'How the client authenticates at the token endpoint: `client_secret_basic`, `client_secret_post` or `none`.',
+      '`client_secret_post` if the provider lists it',
     ),
     authorization_parameters: Type.Optional(
       named(value(readText, { meaning: '' }), {
@@ -41,31 +49,22 @@ const oidcSection = section(
         meaning: 'An additional query parameter of the authorization request.',
       }),
     ),
-    scopes: Type.Optional(
-      list(value(readName, { meaning: '' }), {
-        meaning: 'The scopes to request in addition to `openid`.',
-        otherwise: '`[profile, email]`',
-      }),
+    scopes: optionalList(readName, 'The scopes to request in addition to `openid`.', '`[profile, email]`'),
+    redirect_url: optional(
+      readRedirect,
+      "The redirect URI, or its path on the request's host.",
+      '`/oauth2/callback`',
     ),
-    redirect_url: Type.Optional(
-      value(readRedirect, {
-        meaning: "The redirect URI, or its path on the request's host.",
-        otherwise: '`/oauth2/callback`',
-      }),
-    ),
-    logout_path: Type.Optional(
-      value(readPath, { meaning: 'The path that ends the session.', otherwise: '`/oauth2/logout`' }),
-    ),
-    back_channel_logout_path: Type.Optional(
-      value(readPath, { meaning: "The path that receives the provider's logout tokens." }),
-    ),
-    logout_url: addressOption(
+    logout_path: optional(readPath, 'The path that ends the session.', '`/oauth2/logout`'),
+    back_channel_logout_path: optional(readPath, "The path that receives the provider's logout tokens."),
+    logout_url: optional(
+      readAddress,
       "The URL that a logout redirects to instead of the provider's end-session endpoint.",
     ),
-    post_logout_url: addressOption('Where users go after logout.'),
-    cookie_domain: nameOption('Shares the session among all hosts in this domain.'),
-    session_lifetime: durationOption('The time after which a user must sign in again.', '`24h`'),
-    leeway: durationOption('The allowed clock skew.', '`60s`'),
+    post_logout_url: optional(readAddress, 'Where users go after logout.'),
+    cookie_domain: optional(readName, 'Shares the session among all hosts in this domain.'),
+    session_lifetime: optional(readDuration, 'The time after which a user must sign in again.', '`24h`'),
+    leeway: optional(readDuration, 'The allowed clock skew.', '`60s`'),
     required_claims: Type.Optional(
       named(list(value(readText, { meaning: '' }), { meaning: '' }), {
         named: 'claim',
@@ -78,15 +77,18 @@ const oidcSection = section(
         meaning: 'The request header that carries this claim to the backend.',
       }),
     ),
-    user_claim: Type.Optional(
-      value(readName, { meaning: 'The claim with the username.', otherwise: '`sub`' }),
+    user_claim: optional(readName, 'The claim with the username.', '`sub`'),
+    forward_access_token: optional(
+      readFlag,
+      'Sends the access token to the backend as a bearer token.',
+      '`false`',
     ),
-    forward_access_token: flagOption('Sends the access token to the backend as a bearer token.', '`false`'),
-    token_origin: addressOption("The origin of the token endpoint, if it is not the issuer's."),
-    user_info_origin: addressOption(
+    token_origin: optional(readAddress, "The origin of the token endpoint, if it is not the issuer's."),
+    user_info_origin: optional(
+      readAddress,
       "The origin of the UserInfo endpoint, if it is neither the issuer's nor `token_origin`.",
     ),
-    ca_file: nameOption("CA certificates that verify the provider's certificate."),
+    ca_file: optional(readName, "CA certificates that verify the provider's certificate."),
   },
   (given) => given,
   {},

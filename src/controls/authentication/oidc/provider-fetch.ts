@@ -1,18 +1,14 @@
 import type { CustomFetchOptions } from 'openid-client';
 
+import type { ControlServices } from '../../../engine/pipeline/access/compiled-control.js';
 import type { ProviderOrigin } from './config.js';
-import type { UpstreamTarget } from '../../../engine/pipeline/exchange/backend/upstream.js';
 import { FieldList } from '../../../engine/pipeline/exchange/message/fields.js';
 import { PlainRequestHead } from '../../../engine/pipeline/exchange/message/heads.js';
 import { PSEUDONYM } from '../../../engine/pipeline/exchange/message/own-fields.js';
-import type { TimerWheel } from '../../../engine/base/time/timer-wheel.js';
 import { callService } from '../../../engine/pipeline/exchange/attempts/service-call.js';
 import { ProviderFailure, UnlistedOrigin } from './provider-failure.js';
 
-export interface ProviderServices {
-  readonly upstream: (key: string) => UpstreamTarget | undefined;
-  readonly wheel: TimerWheel;
-}
+export type ProviderServices = Pick<ControlServices, 'upstream' | 'wheel'>;
 
 type ProviderFetch = (
   address: string,

@@ -2,7 +2,8 @@ import type { JWTPayload } from 'jose';
 import type * as Client from 'openid-client';
 
 import { toDecodable } from '../../../shared/formats/http/query-decoding.js';
-import type { ClientAuthMethod, ProviderOrigin } from './config.js';
+import type { Revealed } from '../../../shared/util/revealed.js';
+import type { ClientAuthMethod, OidcAuth } from './config.js';
 import { messageOf } from '../../../shared/util/errors.js';
 import { jose, RemoteKeys } from '../jwt/signing-keys.js';
 import { isRecord } from '../../../shared/util/is-record.js';
@@ -10,15 +11,7 @@ import { claimText, exactClaimsOf, parseClaims } from '../jwt/claims.js';
 import { ProviderFailure } from './provider-failure.js';
 import { providerFetch, type ProviderServices } from './provider-fetch.js';
 
-export interface ProviderOptions extends ProviderServices {
-  readonly issuer: string;
-  readonly clientId: string;
-  readonly clientSecret?: string | undefined;
-  readonly clientAuthMethod?: ClientAuthMethod | undefined;
-  readonly authorizationParameters?: Readonly<Record<string, string>> | undefined;
-  readonly origins: readonly ProviderOrigin[];
-  readonly scopes: readonly string[];
-  readonly leewayMs: number;
+export interface ProviderOptions extends ProviderServices, Revealed<OidcAuth> {
   readonly onWarning: (problem: string) => void;
   /** In ms since 1970. */
   readonly now: () => number;

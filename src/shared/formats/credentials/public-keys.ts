@@ -1,5 +1,6 @@
 import { createPublicKey } from 'node:crypto';
 import { messageOf } from '../../util/errors.js';
+import { isRecord } from '../../util/is-record.js';
 
 /** A JSON Web Key (RFC 7517) without private parts. */
 export type PublicKey = Readonly<Record<string, unknown>>;
@@ -48,8 +49,4 @@ function keysOfPem(text: string): readonly PublicKey[] | string {
   } catch (error) {
     return `invalid PEM: ${messageOf(error)}`;
   }
-}
-
-function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

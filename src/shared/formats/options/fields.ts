@@ -62,6 +62,15 @@ export function list<S extends TSchema>(
   return Type.Array(element, facts);
 }
 
+/** Defines a key without a default. `otherwise` describes the behavior without the key. */
+export const optional = <T>(read: Reader<T>, meaning: string, otherwise?: string) =>
+  Type.Optional(value(read, { meaning, ...(otherwise !== undefined && { otherwise }) }));
+
+export const optionalList = <T>(read: Reader<T>, meaning: string, otherwise?: string) =>
+  Type.Optional(
+    list(value(read, { meaning: '' }), { meaning, ...(otherwise !== undefined && { otherwise }) }),
+  );
+
 /** Defines a section that allows only these keys, and the function that decodes it. */
 export function section<P extends TProperties, D>(
   properties: P,

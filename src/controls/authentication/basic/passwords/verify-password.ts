@@ -28,22 +28,28 @@ function shaCrypt(password: Buffer, salt: Buffer, { algorithm, groups }: Variant
   const digestOf = (parts: readonly Buffer[]): Buffer => hash(algorithm, Buffer.concat(parts), 'buffer');
   const { length } = password;
   let digest = digestOf(shaCryptInput(password, salt, digestOf([password, salt, password])));
-  const passwords = repeated(digestOf(Array.from({ length }, () => password)), length);
-  const salts = repeated(digestOf(Array.from({ length: 16 + (digest[0] ?? 0) }, () => salt)), salt.length);
-  for (let round = 0; round < rounds; round++) {
-    const isOdd = round % 2 === 1;
-    digest = digestOf([
-      isOdd ? passwords : digest,
-      ...(round % 3 === 0 ? [] : [salts]),
-      ...(round % 7 === 0 ? [] : [passwords]),
-      isOdd ? digest : passwords,
-    ]);
-  }
+  const passwords = Buffer.alloc(length, digestOf(Array.from({ length }, () => password)));
+  const salts = Buffer.alloc(
+    salt.length,
+    digestOf(Array.from({ length: 16 + (digest[0] ?? 0) }, () => salt)),
+  );
+  for (let round = 0; round < rounds; round++) digest = digestOf(roundInput(round, digest, passwords, salts));
   return crypt64(digest, groups);
 }
 
+/** The input of one round, which is the same in SHA-crypt and MD5-crypt. */
+function roundInput(round: number, digest: Buffer, password: Buffer, salt: Buffer): readonly Buffer[] {
+  const isOdd = round % 2 === 1;
+  return [
+    isOdd ? password : digest,
+    ...(round % 3 === 0 ? [] : [salt]),
+    ...(round % 7 === 0 ? [] : [password]),
+    isOdd ? digest : password,
+  ];
+}
+
 function shaCryptInput(password: Buffer, salt: Buffer, inner: Buffer): readonly Buffer[] {
-  const parts = [password, salt, repeated(inner, password.length)];
+  const parts = [password, salt, Buffer.alloc(password.length, inner)];
   for (let bits = password.length; bits > 0; bits >>= 1) parts.push(bits % 2 === 1 ? inner : password);
   return parts;
 }
@@ -103,21 +109,13 @@ const GROUPS = [[0, 6, 12], [1, 7, 13], [2, 8, 14], [3, 9, 15], [4, 10, 5], [11]
 /** The digest of `$apr1$salt$…` (Apache) and `$1$salt$…`, which differ in that word alone. */
 function md5Crypt(password: Buffer, salt: Buffer, magic: '$apr1$' | '$1$'): string {
   let digest = md5(md5CryptInput(password, salt, magic));
-  for (let round = 0; round < ROUNDS; round++) {
-    const isOdd = round % 2 === 1;
-    digest = md5([
-      isOdd ? password : digest,
-      ...(round % 3 === 0 ? [] : [salt]),
-      ...(round % 7 === 0 ? [] : [password]),
-      isOdd ? digest : password,
-    ]);
-  }
+  for (let round = 0; round < ROUNDS; round++) digest = md5(roundInput(round, digest, password, salt));
   return crypt64(digest, GROUPS);
 }
 
 function md5CryptInput(password: Buffer, salt: Buffer, magic: string): readonly Buffer[] {
   const parts = [password, Buffer.from(magic), salt];
-  if (password.length > 0) parts.push(repeated(md5([password, salt, password]), password.length));
+  if (password.length > 0) parts.push(Buffer.alloc(password.length, md5([password, salt, password])));
   // Appends a zero byte for each set bit, and the first byte of the password for each clear bit.
   for (let bits = password.length; bits > 0; bits >>= 1)
     parts.push(bits % 2 === 1 ? Buffer.alloc(1) : password.subarray(0, 1));
@@ -141,9 +139,4 @@ function crypt64(digest: Buffer, groups: readonly (readonly number[])[]): string
     }
   }
   return text;
-}
-
-/** Repeats `bytes` to a total of `length` bytes. */
-function repeated(bytes: Buffer, length: number): Buffer {
-  return Buffer.alloc(length, bytes);
 }

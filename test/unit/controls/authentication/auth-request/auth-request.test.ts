@@ -396,7 +396,7 @@ describe('an authentication service queried about each request', () => {
           } = one;
           const guard = guardOf({
             responseHeaders,
-            userHeader: one.userHeader,
+            ...(one.userHeader !== undefined && { userHeader: one.userHeader }),
             memory: { key, durations: new Map([[200, 1_000]]) },
           });
           const [firstService, other] = [service, new FakeExchange(second)];
