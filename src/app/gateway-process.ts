@@ -59,12 +59,8 @@ export interface OperatorPorts {
 }
 
 interface Parts {
-  readonly isStandalone: boolean;
-  readonly input: RunOptions['input']['type'];
   readonly container: Container;
   readonly options$: BehaviorSubject<Options>;
-  readonly reloads$: Observable<OptionsState>;
-  readonly movablePorts: RunOptions['movablePorts'];
   readonly environment: Environment;
   readonly onApplied: (outcome: PassOutcome) => void;
 }
@@ -142,24 +138,16 @@ export class GatewayProcess {
     const options$ = new BehaviorSubject(run.options);
     container.load(telemetryModule(run.version, options$), tracingModule(run.version, options$));
     const environment = await connect(run, container, options$);
-    return new GatewayProcess({
-      isStandalone: run.input.type === 'files',
-      container,
-      environment,
-      input: run.input.type,
-      options$,
-      reloads$: run.reloads$ ?? NEVER,
-      movablePorts: run.movablePorts,
-      onApplied,
-    });
+    return new GatewayProcess(run, { container, environment, options$, onApplied });
   }
 
-  private constructor({ isStandalone, container, environment, input, options$, reloads$, ...parts }: Parts) {
+  private constructor(run: RunOptions, { container, environment, options$, onApplied }: Parts) {
+    const isStandalone = run.input.type === 'files';
     this.#isStandalone = isStandalone;
-    this.#movablePorts = parts.movablePorts;
+    this.#movablePorts = run.movablePorts;
     this.#options$ = options$;
-    this.#reloads$ = reloads$;
-    this.#onApplied = parts.onApplied;
+    this.#reloads$ = run.reloads$ ?? NEVER;
+    this.#onApplied = onApplied;
     this.#container = container;
     this.#environment = environment;
     this.#acme = isStandalone ? new AutomaticCertificates(options$.value.acme, container) : undefined;
@@ -168,7 +156,7 @@ export class GatewayProcess {
       engineModule(options$),
       pipelineModule({
         options$,
-        input,
+        input: run.input.type,
         sources: environment.sources,
         libraries: this.#libraries,
         beforeApply: this.#memoryCheck.beforeApply,
@@ -216,7 +204,8 @@ export class GatewayProcess {
   /** Resolves when the management ports are open. Rejects with ERR_ENVIRONMENT or ERR_CONFIG_INVALID. */
   async start(): Promise<void> {
     await this.#openEndpoints();
-    await this.#startOrigin();
+    const { demoOrigin: demo } = this.#options$.value;
+    if (demo) this.#origin = await DemoOrigin.listen(demo.address, demo.ports);
     const error = (problem: unknown): void => {
       this.#logger.fatal({ err: problem }, 'a control plane stream failed; this is a bug, please report it');
     };
@@ -254,9 +243,7 @@ export class GatewayProcess {
       }),
     );
     for (const report of [this.#container.get(TOKENS.FilterFailures), this.#firewallCheck])
-      report.onChange = () => {
-        if (this.#outcome) this.#publishStatuses(this.#outcome);
-      };
+      report.onChange = this.#publishStatuses;
     this.#subscriptions.add(this.#watchStoring(error));
     this.#watchEndpoints();
     this.#environment.writers.start();
@@ -348,11 +335,6 @@ export class GatewayProcess {
     this.ports = { management: managementPort.port, metrics: metricsPort.port };
   }
 
-  async #startOrigin(): Promise<void> {
-    const { demoOrigin: demo } = this.#options$.value;
-    if (demo) this.#origin = await DemoOrigin.listen(demo.address, demo.ports);
-  }
-
   #publishKeys(onError: (problem: unknown) => void): Subscription {
     const { stickySecretFile: file } = this.#options$.value.kubernetes;
     return publishKeys(this.#container.get(TOKENS.Engine).bus, {
@@ -370,7 +352,7 @@ export class GatewayProcess {
     const log = new EndpointLog(this.#logger);
     endpoints.onChange = () => {
       log.update(endpoints.impaired);
-      if (this.#outcome) this.#publishStatuses(this.#outcome);
+      this.#publishStatuses();
     };
   }
 
@@ -379,12 +361,7 @@ export class GatewayProcess {
     this.#container.get(TOKENS.StoringReport).onChange = () => {
       changes$.next();
     };
-    return changes$.pipe(auditTime(STORING_DELAY_MS)).subscribe({
-      next: () => {
-        if (this.#outcome) this.#publishStatuses(this.#outcome);
-      },
-      error,
-    });
+    return changes$.pipe(auditTime(STORING_DELAY_MS)).subscribe({ next: this.#publishStatuses, error });
   }
 
   #watchLeadership(error: (problem: unknown) => void): Subscription {
@@ -418,7 +395,7 @@ export class GatewayProcess {
     }
     this.#firewallCheck.update(outcome.configuration);
     this.#acme?.update(outcome);
-    this.#publishStatuses(outcome);
+    this.#publishStatuses();
     this.#classKeys.update(outcome.cluster, kubernetes.controllerName);
 
     if (outcome.result) this.#onApplied(outcome);
@@ -436,7 +413,9 @@ export class GatewayProcess {
   }
 
   /** Also called when traffic has revealed something that a status should report. */
-  #publishStatuses(outcome: PassOutcome): void {
+  readonly #publishStatuses = (): void => {
+    const outcome = this.#outcome;
+    if (!outcome) return;
     const { states } = this.#container.get(TOKENS.StoringReport);
     const { failures } = this.#container.get(TOKENS.FilterFailures);
     const statuses = overlayFirewallProblems(
@@ -451,5 +430,5 @@ export class GatewayProcess {
       this.#rollouts.of(configuration.upstreams, cluster, this.#container.get(TOKENS.Clock).now()),
     );
     this.#environment.writers.publish({ ...outcome, statuses, events });
-  }
+  };
 }

@@ -2,17 +2,14 @@ import { firstValueFrom } from 'rxjs';
 
 import { FOREIGN_POLICY_RESOURCES } from '../../control-plane/apis/foreign-policy.js';
 import { DEFINITIONS, type Kind } from '../../control-plane/apis/kinds.js';
-import { HttpKubeClient } from '../../control-plane/kube/client/http-kube-client.js';
 import { type JsonObject, listAt, textAt } from '../../control-plane/kube/client/json.js';
 import { isStatus } from '../../control-plane/kube/client/kube-api-error.js';
-import { KubeAuthentication } from '../../control-plane/kube/client/kube-authentication.js';
 import type { KubeClient } from '../../control-plane/kube/client/kube-client.js';
-import { type KubeConfigLocation, loadKubeConfig } from '../../control-plane/kube/client/kube-config.js';
+import type { KubeConfigLocation } from '../../control-plane/kube/client/kube-config.js';
 import { KubeListWatch } from '../../control-plane/kube/watch/list-watch.js';
-import { systemClock } from '../../shared/util/async/clock.js';
 import { isRecord } from '../../shared/util/is-record.js';
-import { productVersion } from '../../shared/util/version.js';
 import { isKongAbsent } from '../../control-plane/kube/discovery/discover-group.js';
+import { connect } from './read-ingresses.js';
 
 const OWN_KINDS: readonly Kind[] = [
   'GatewayClass',
@@ -85,8 +82,7 @@ export async function listGatewayObjects(
   location: KubeConfigLocation,
   scope?: 'traefik',
 ): Promise<GatewayObjects> {
-  const authentication = new KubeAuthentication(() => loadKubeConfig(location), systemClock);
-  const client = new HttpKubeClient(authentication, `trickster-gateway/${productVersion()}`);
+  const client = connect(location);
   try {
     const lacksKong = scope !== undefined || (await isKongAbsent(client));
     const forbidden: string[] = [];
@@ -94,7 +90,12 @@ export async function listGatewayObjects(
       listCore(client, 'Namespace', scope !== undefined),
       // The ports of Services show which backends need TLS. Services restrict access only if Kong is installed.
       listCore(client, 'Service', lacksKong),
-      listResources(client, scope ? TRAEFIK_RESOURCES : RESOURCES, forbidden, scope ? TRAEFIK_RESOURCES : OPTIONAL),
+      listResources(
+        client,
+        scope ? TRAEFIK_RESOURCES : RESOURCES,
+        forbidden,
+        scope ? TRAEFIK_RESOURCES : OPTIONAL,
+      ),
     ]);
     const listed = lists.flat();
     const hasIngressRoutes = listed.some((one) => textAt(one, 'kind')?.startsWith('IngressRoute') === true);

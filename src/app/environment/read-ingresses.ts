@@ -152,7 +152,7 @@ async function listForeign(
   }
 }
 
-function connect(location: KubeConfigLocation): HttpKubeClient {
+export function connect(location: KubeConfigLocation): HttpKubeClient {
   const authentication = new KubeAuthentication(() => loadKubeConfig(location), systemClock);
   return new HttpKubeClient(authentication, `trickster-gateway/${productVersion()}`);
 }

@@ -9,7 +9,6 @@ import {
   type ControlPassDependencies,
   type Translate,
 } from '../../control-plane/aggregation/control-pass.js';
-import type { UsageInputs } from '../../control-plane/aggregation/object-usage.js';
 import { FilterCompiler } from '../../engine/scripting/sandbox/filter-compiler.js';
 import { TracedPass } from '../../control-plane/aggregation/traced-pass.js';
 import type { Options } from '../../options/schema.js';
@@ -85,7 +84,7 @@ export function pipelineModule(parts: PipelineParts): ContainerModule {
               gaps$: input.gaps$,
               settings$,
               accessControls$,
-              usage: usageOf(parts),
+              usage: input.usage && { ...input.usage, options: () => options$.value },
             },
             new TracedPass(
               { translate, engine },
@@ -114,10 +113,6 @@ function syncRecorder(metrics: Metrics, clock: Clock): () => void {
   return () => {
     metrics.set('lastSync', Math.floor(clock.now() / 1000));
   };
-}
-
-function usageOf({ options$, sources: { usage } }: PipelineParts): UsageInputs | undefined {
-  return usage && { ...usage, options: () => options$.value };
 }
 
 function createTranslate(

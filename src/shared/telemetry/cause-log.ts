@@ -1,5 +1,6 @@
 import { CAUSES, type CauseId } from '../causes/causes.js';
 import type { CausePeer } from '../causes/report-cause.js';
+import { defined } from '../util/collections/collections.js';
 import type { Logger } from './logger.js';
 
 const INTERVAL_MS = 10_000;
@@ -24,7 +25,7 @@ export class CauseLog {
     const { text } = CAUSES[cause];
     const fields = {
       cause,
-      ...fieldsOf(peer),
+      ...defined({ listener: peer?.listener, peer: peer?.remoteAddress }),
       ...(detail !== '' && detail !== text && { problem: detail.slice(0, MAX_DETAIL_LENGTH) }),
       ...(recent && recent.suppressed > 0 && { suppressed: recent.suppressed }),
     };
@@ -36,11 +37,4 @@ function levelOf(cause: CauseId): 'debug' | 'info' | 'warn' {
   const { isAbuse, isRoutine, isWarning } = CAUSES[cause];
   if (isRoutine) return 'debug';
   return isAbuse || isWarning ? 'warn' : 'info';
-}
-
-function fieldsOf({ listener, remoteAddress }: CausePeer = {}): object {
-  return {
-    ...(listener !== undefined && { listener }),
-    ...(remoteAddress !== undefined && { peer: remoteAddress }),
-  };
 }

@@ -94,16 +94,8 @@ export class EventLoopLag {
 }
 
 function nanosecondsOf(delays: LoopMeter['delays'], statistic: Statistic): number {
-  switch (statistic) {
-    case 'p50':
-      return delays.percentile(50);
-    case 'p90':
-      return delays.percentile(90);
-    case 'p99':
-      return delays.percentile(99);
-    default:
-      return delays[statistic];
-  }
+  const isPercentile = statistic === 'p50' || statistic === 'p90' || statistic === 'p99';
+  return isPercentile ? delays.percentile(Number(statistic.slice(1))) : delays[statistic];
 }
 
 function nodesMeter(): LoopMeter {

@@ -3,11 +3,13 @@ import { Histogram, type Registry } from 'prom-client';
 import { splitRouteKey } from '../formats/object-keys.js';
 import { GRPC_CODES } from '../formats/http/grpc-status.js';
 import { CAUSE_IDS } from '../causes/causes.js';
+import { sum } from '../util/collections/collections.js';
 import {
   CACHE_STATUSES,
   DURATION_BUCKETS,
   type ListenerCounts,
   type TrafficCounters,
+  type WorkerField,
 } from './traffic-counters.js';
 import { METRICS, type MetricDescription } from './metrics-catalog.js';
 import { metricOptions } from './metrics.js';
@@ -42,7 +44,7 @@ export function registerTraffic(registry: Registry, source: TrafficSource): void
   const listeners = (): [string, ListenerCounts[]][] => counts('listeners');
   const perListener = (description: MetricDescription, read: (counts: ListenerCounts) => number): void => {
     registerAtScrape(registry, description, () =>
-      listeners().map(([listener, counts]) => ({ labels: { listener }, value: total(counts.map(read)) })),
+      listeners().map(([listener, counts]) => ({ labels: { listener }, value: sum(counts.map(read)) })),
     );
   };
 
@@ -83,85 +85,60 @@ export function registerTraffic(registry: Registry, source: TrafficSource): void
   });
 }
 
-const MIRRORS = [
-  ['mirrorsSent', 'sent'],
-  ['mirrorsDropped', 'dropped'],
-] as const;
-const CLOSURES = [
-  ['connectionsEvicted', 'idle'],
-  ['connectionsShed', 'new'],
-] as const;
-
 function registerOutcomes(registry: Registry, source: TrafficSource): void {
   registerAtScrape(registry, METRICS.failures, () =>
     CAUSE_IDS.map((cause) => ({
       labels: { cause },
-      value: total(source.blocks().map((block) => block.readCause(cause))),
+      value: sum(source.blocks().map((block) => block.readCause(cause))),
     })).filter(isCounted),
   );
   registerAtScrape(registry, METRICS.cacheServedBytes, () =>
     CACHE_STATUSES.map((status) => ({
       labels: { cache_status: status },
-      value: total(source.blocks().map((block) => block.readCacheBytes(status))),
+      value: sum(source.blocks().map((block) => block.readCacheBytes(status))),
     })),
   );
 }
 
 function registerWorkers(registry: Registry, source: TrafficSource): void {
-  const publish = (description: MetricDescription, read: () => readonly Series[]): void => {
-    registerAtScrape(registry, description, read);
+  const sumOf = (field: WorkerField): number => sum(source.blocks().map((block) => block.read(field)));
+  const plain = (description: MetricDescription, field: WorkerField): void => {
+    registerAtScrape(registry, description, () => [{ labels: {}, value: sumOf(field) }]);
   };
-  const workers = (read: (block: TrafficCounters) => number): number => total(source.blocks().map(read));
-  const one = (value: number, labels: Record<string, string> = {}): Series => ({ labels, value });
-  publish(METRICS.upstreamConnections, () => [
-    one(
-      workers((block) => block.read('upstreamConnectionsOpened')),
-      { result: 'opened' },
-    ),
-    one(
-      workers((block) => block.read('upstreamConnectionsFailed')),
-      { result: 'failed' },
-    ),
-    one(
-      workers((block) => block.read('upstreamConnectionsPoisoned')),
-      { result: 'poisoned' },
-    ),
-  ]);
-  publish(METRICS.activeTunnels, () => [one(workers((block) => block.read('tunnelsActive')))]);
-  publish(METRICS.upstreamActive, () => [one(workers((block) => block.read('upstreamConnectionsActive')))]);
-  publish(METRICS.upstreamRetries, () => [one(workers((block) => block.read('upstreamRetries')))]);
-  const labelled = (label: string, fields: typeof MIRRORS | typeof CLOSURES): Series[] =>
-    fields.map(([field, value]) =>
-      one(
-        workers((block) => block.read(field)),
-        { [label]: value },
-      ),
+  /** `fields` has the counter for each value of the label. */
+  const labelled = (
+    description: MetricDescription,
+    label: string,
+    fields: Record<string, WorkerField>,
+  ): void => {
+    registerAtScrape(registry, description, () =>
+      Object.entries(fields).map(([value, field]) => ({ labels: { [label]: value }, value: sumOf(field) })),
     );
-  publish(METRICS.mirrorRequests, () => labelled('result', MIRRORS));
-  publish(METRICS.descriptorClosures, () => labelled('connection', CLOSURES));
-  publish(METRICS.proxyRequests, () =>
-    CACHE_STATUSES.map((status) =>
-      one(
-        workers((block) => block.readCacheResult(status)),
-        { cache_status: status },
-      ),
-    ),
+  };
+  labelled(METRICS.upstreamConnections, 'result', {
+    opened: 'upstreamConnectionsOpened',
+    failed: 'upstreamConnectionsFailed',
+    poisoned: 'upstreamConnectionsPoisoned',
+  });
+  plain(METRICS.activeTunnels, 'tunnelsActive');
+  plain(METRICS.upstreamActive, 'upstreamConnectionsActive');
+  plain(METRICS.upstreamRetries, 'upstreamRetries');
+  labelled(METRICS.mirrorRequests, 'result', { sent: 'mirrorsSent', dropped: 'mirrorsDropped' });
+  labelled(METRICS.descriptorClosures, 'connection', { idle: 'connectionsEvicted', new: 'connectionsShed' });
+  registerAtScrape(registry, METRICS.proxyRequests, () =>
+    CACHE_STATUSES.map((status) => ({
+      labels: { cache_status: status },
+      value: sum(source.blocks().map((block) => block.readCacheResult(status))),
+    })),
   );
-  publish(METRICS.proxyPoints, () => [
-    one(
-      workers((block) => block.read('stepsStored')),
-      { cache_status: 'hit' },
-    ),
-    one(
-      workers((block) => block.read('stepsFetched')),
-      { cache_status: 'kmiss' },
-    ),
+  labelled(METRICS.proxyPoints, 'cache_status', { hit: 'stepsStored', kmiss: 'stepsFetched' });
+  plain(METRICS.queriesRejected, 'queriesRejected');
+  plain(METRICS.requestsShed, 'requestsShed');
+  plain(METRICS.workerHeapUsed, 'heapUsedBytes');
+  registerAtScrape(registry, METRICS.workerDelay, () => [
+    { labels: {}, value: Math.max(0, ...source.blocks().map(takeDelay)) },
   ]);
-  publish(METRICS.queriesRejected, () => [one(workers((block) => block.read('queriesRejected')))]);
-  publish(METRICS.requestsShed, () => [one(workers((block) => block.read('requestsShed')))]);
-  publish(METRICS.workerHeapUsed, () => [one(workers((block) => block.read('heapUsedBytes')))]);
-  publish(METRICS.workerDelay, () => [one(Math.max(0, ...source.blocks().map(takeDelay)))]);
-  publish(METRICS.workerHeap, () => [one(workers((block) => block.read('heapBytes')))]);
+  plain(METRICS.workerHeap, 'heapBytes');
 }
 
 function takeDelay(block: TrafficCounters): number {
@@ -188,14 +165,14 @@ function byRoute(name: string): Labels {
 function cacheSeries(name: string, row: number, source: TrafficSource): Series[] {
   return CACHE_STATUSES.map((status) => ({
     labels: { ...byRoute(name), cache_status: status },
-    value: total(source.blocks().map((block) => block.readRouteCacheResult(row, status))),
+    value: sum(source.blocks().map((block) => block.readRouteCacheResult(row, status))),
   }));
 }
 
 function grpcSeries(name: string, row: number, source: TrafficSource): Series[] {
   const blocks = source.blocks();
   return GRPC_CODES.flatMap((status, code) => {
-    const value = blocks.reduce((sum, block) => sum + block.readGrpcStatus(row, code), 0);
+    const value = sum(blocks.map((block) => block.readGrpcStatus(row, code)));
     return value > 0 ? [{ labels: { ...byRoute(name), grpc_status: status }, value }] : [];
   });
 }
@@ -204,7 +181,7 @@ function responseSeries(labels: (name: string) => Labels): (counted: [string, Li
   return ([name, counts]) =>
     [1, 2, 3, 4, 5].map((statusClass) => ({
       labels: { ...labels(name), http_status: `${String(statusClass)}xx` },
-      value: total(counts.map(({ responses }) => responses[statusClass - 1] ?? 0)),
+      value: sum(counts.map(({ responses }) => responses[statusClass - 1] ?? 0)),
     }));
 }
 
@@ -249,18 +226,14 @@ function durationSeries(name: string, labels: Labels, counts: readonly ListenerC
   const bounds = [...DURATION_BUCKETS.map(String), '+Inf'];
   let cumulative = 0;
   const buckets = bounds.map((le, index) => {
-    cumulative += total(counts.map(({ durationBuckets }) => durationBuckets[index] ?? 0));
+    cumulative += sum(counts.map(({ durationBuckets }) => durationBuckets[index] ?? 0));
     return { metricName: `${name}_bucket`, labels: { ...labels, le }, value: cumulative };
   });
   return [
     ...buckets,
-    { metricName: `${name}_sum`, labels, value: total(counts.map((c) => c.durationSum)) },
+    { metricName: `${name}_sum`, labels, value: sum(counts.map((c) => c.durationSum)) },
     { metricName: `${name}_count`, labels, value: cumulative },
   ];
-}
-
-function total(values: readonly number[]): number {
-  return values.reduce((sum, value) => sum + value, 0);
 }
 
 const SERIES_CHECK_LABELS = [
@@ -275,7 +248,7 @@ function registerSeriesChecks(registry: Registry, source: TrafficSource): void {
   registerAtScrape(registry, METRICS.seriesChecks, () =>
     SERIES_CHECK_LABELS.map(([field, kind, result]) => ({
       labels: { kind, result },
-      value: source.blocks().reduce((sum, block) => sum + block.read(field), 0),
+      value: sum(source.blocks().map((block) => block.read(field))),
     })),
   );
 }

@@ -10,6 +10,7 @@ import type {
   SurveyRequest,
 } from '../../../shared/ir/cache-survey.js';
 import type { PurgeRequest } from '../../../shared/ir/purge-request.js';
+import type { Writable } from '../../../shared/util/writable.js';
 import type { CacheStore, StoredEntry } from '../stores/cache-store.js';
 import { isOnHost, scopeOfTag } from '../stores/purge.js';
 import { purgesOf, storedFormsOf } from './purges-of.js';
@@ -32,20 +33,16 @@ interface AdministeredCaches {
 /** Administrative operations on all caches of a thread. */
 export class CacheAdministration {
   readonly #stores: readonly CacheStore[];
-  readonly #misses: MissReasons;
-  readonly #queries: QueryStatistics | undefined;
-  readonly #policies: () => Iterable<CachePolicy>;
+  readonly #caches: AdministeredCaches;
 
-  constructor({ stores, misses, queries, policies }: AdministeredCaches) {
-    this.#stores = [...stores];
-    this.#misses = misses;
-    this.#queries = queries;
-    this.#policies = policies;
+  constructor(caches: AdministeredCaches) {
+    this.#stores = [...caches.stores];
+    this.#caches = caches;
   }
 
   /** Resolves with the number of responses that were removed or marked stale. A part that fails does not stop the others. */
   async purge(request: PurgeRequest): Promise<number> {
-    const purges = purgesOf(request, { nowMs: Date.now(), policies: this.#policies() });
+    const purges = purgesOf(request, { nowMs: Date.now(), policies: this.#caches.policies() });
     const stores = this.#stores.filter((store) => concerns(request, store));
     const results: PromiseSettledResult<number>[] = [];
     for (let at = 0; at < purges.length; at += PURGES_AT_ONCE) {
@@ -76,15 +73,15 @@ export class CacheAdministration {
   }
 
   misses(): readonly MissCount[] {
-    return this.#misses.counts();
+    return this.#caches.misses.counts();
   }
 
   queries(): readonly QueryCounts[] {
-    return this.#queries?.counts() ?? [];
+    return this.#caches.queries?.counts() ?? [];
   }
 
   inspect(url: string): AddressReport {
-    const policies = [...this.#policies()];
+    const policies = [...this.#caches.policies()];
     const uris = storedFormsOf(url, policies);
     const nowMs = Date.now();
     const found = this.#stores
@@ -97,7 +94,7 @@ export class CacheAdministration {
       url,
       policies.filter(({ provider }) => provider === undefined),
     );
-    const [last] = own.flatMap((uri) => this.#misses.of(uri) ?? []);
+    const [last] = own.flatMap((uri) => this.#caches.misses.of(uri) ?? []);
     const below = [...new Set(this.#stores.flatMap((store) => store.below?.name ?? []))];
     return {
       stored: found.filter((each) => !isOfSeries(each)).map((response) => variantOf(response, nowMs)),
@@ -135,20 +132,14 @@ function variantOf(response: StoredResponse, nowMs: number): StoredVariant {
   };
 }
 
-interface Sum {
-  objects: number;
-  bytes: number;
-  hits: number;
-}
-
 /**
  * Sums up the reports of stores. It keeps only the top of each list, because there may be millions of
  * entries.
  */
 class SurveyBuilder {
   readonly #request: SurveyRequest;
-  readonly #total: Sum = { objects: 0, bytes: 0, hits: 0 };
-  readonly #hosts = new Map<string, Sum>();
+  readonly #total = { objects: 0, bytes: 0, hits: 0 };
+  readonly #hosts = new Map<string, Writable<StoredSum>>();
   readonly #largest: TopList;
   readonly #hottest: TopList;
 
@@ -161,7 +152,7 @@ class SurveyBuilder {
   add(entry: StoredEntry): void {
     const { host } = this.#request;
     if (host !== undefined && !isOnHost(entry.uri, host)) return;
-    const name = authorityOf(entry.uri);
+    const name = entry.uri.split('/', 3)[2] ?? '';
     const sum = this.#hosts.get(name) ?? { objects: 0, bytes: 0, hits: 0 };
     this.#hosts.set(name, sum);
     for (const each of [this.#total, sum]) {
@@ -174,10 +165,7 @@ class SurveyBuilder {
   }
 
   build(): CacheSurvey {
-    const hosts: (StoredSum & { readonly host: string })[] = [...this.#hosts].map(([host, sum]) => ({
-      host,
-      ...sum,
-    }));
+    const hosts = [...this.#hosts].map(([host, sum]) => ({ host, ...sum }));
     return {
       total: this.#total,
       hosts: hosts.sort((a, b) => b.bytes - a.bytes).slice(0, this.#request.most),
@@ -217,10 +205,6 @@ class TopList {
       ...(query !== undefined && { query }),
     }));
   }
-}
-
-function authorityOf(uri: string): string {
-  return uri.split('/', 3)[2] ?? '';
 }
 
 /** Readers of the survey must not see the secrets that URLs can carry. */

@@ -1,5 +1,6 @@
 import type { StoringState } from '../../../shared/ir/storing-state.js';
 import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
+import { sum } from '../../../shared/util/collections/collections.js';
 import type { MessageBus } from '../../base/threads/message-bus.js';
 import { STORING, type StoringUpdate } from './storing-record.js';
 
@@ -44,8 +45,7 @@ export class StoringReport {
 }
 
 function isPublishing({ state, refusals }: Tally): boolean {
-  const responses = [...refusals.values()].reduce((sum, count) => sum + count, 0);
-  return state.refusal === undefined || responses >= ENOUGH_RESPONSES;
+  return state.refusal === undefined || sum(refusals.values()) >= ENOUGH_RESPONSES;
 }
 
 function mostSeen(refusals: ReadonlyMap<string, number>): string | undefined {

@@ -1,5 +1,6 @@
 import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
+import { addressOf } from '../../pipeline/exchange/attempts/endpoint-names.js';
 import type { UpstreamFailure } from '../../pipeline/exchange/backend/upstream-failure.js';
 import type { ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
 import { type MessageBus, Topic } from '../../base/threads/message-bus.js';
@@ -65,7 +66,7 @@ export class BackendWatch {
   /** Also called when a retry or a stale response hides the failure from the client. */
   recordFailure({ backend, endpoint }: Attempt, failure: EndpointFailure): void {
     if (!backend?.upstream || !endpoint) return;
-    const event = { backend: backend.upstream.key, endpoint: textOf(endpoint), failure };
+    const event = { backend: backend.upstream.key, endpoint: addressOf(endpoint), failure };
     const suspect = this.#suspect(event.backend, event.endpoint);
     if (failure.kind === 'status' && ++suspect.serverErrors < SERVER_ERRORS) return;
     const now = this.#now();
@@ -97,8 +98,8 @@ export class BackendWatch {
   }
 
   #recordSuccess(backend: string, endpoint: UpstreamEndpoint): void {
-    if (this.#suspects.has(backend) && this.#clear(backend, textOf(endpoint)))
-      this.#bus.publish(BACKEND_EVENTS, { backend, endpoint: textOf(endpoint), failure: undefined });
+    if (this.#suspects.has(backend) && this.#clear(backend, addressOf(endpoint)))
+      this.#bus.publish(BACKEND_EVENTS, { backend, endpoint: addressOf(endpoint), failure: undefined });
   }
 
   #suspect(backend: string, endpoint: string): Suspect {
@@ -121,8 +122,4 @@ export class BackendWatch {
     this.#second = second;
     return ++this.#reports <= MAX_REPORTS_PER_SECOND;
   }
-}
-
-function textOf({ address, port }: UpstreamEndpoint): string {
-  return `${address}:${port}`;
 }

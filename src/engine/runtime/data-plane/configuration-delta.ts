@@ -4,11 +4,12 @@ import type { Listener } from '../../../shared/ir/listener.js';
 import type { ProxyConfiguration } from '../../../shared/ir/proxy-configuration.js';
 import type { Certificate } from '../../../shared/ir/tls.js';
 import type { Upstream } from '../../../shared/ir/upstream.js';
+import { defined } from '../../../shared/util/collections/collections.js';
 import { listDifference } from '../../../shared/util/collections/differences.js';
 import type { List } from '../../../shared/util/collections/list.js';
 import { revealed } from '../../../shared/util/revealed.js';
 import type { PlainControl } from '../../pipeline/access/compiled-control.js';
-import type { SectionDelta } from './section-delta.js';
+import { mapUpserts, type SectionDelta } from './section-delta.js';
 import { listenersDelta, type ServerChange } from './server-changes.js';
 
 /** A certificate as it travels to a worker: structured clones cannot carry a class that hides its text. */
@@ -37,33 +38,20 @@ export interface ConfigurationDelta {
 /** Compares by identity: an element that is the same object is not looked into. */
 export function configurationDelta(from: ProxyConfiguration, to: ProxyConfiguration): ConfigurationDelta {
   const { listeners, servers } = listenersDelta(sectionDelta(from.listeners, to.listeners), from.listeners);
-  const certificates = sectionDelta(from.certificates, to.certificates);
-  const controls = sectionDelta(from.accessControls, to.accessControls);
-  return {
-    ...present('listeners', listeners),
-    ...present('servers', servers),
-    ...present('virtualHosts', sectionDelta(from.virtualHosts, to.virtualHosts)),
-    ...present('routes', sectionDelta(from.routes, to.routes)),
-    ...present('upstreams', sectionDelta(from.upstreams, to.upstreams)),
-    ...present(
-      'certificates',
-      certificates && { ...certificates, upserts: certificates.upserts.map(toPlainCertificate) },
-    ),
-    ...present('policies', sectionDelta(from.policies, to.policies)),
-    ...present(
-      'accessControls',
-      controls && { ...controls, upserts: controls.upserts.map((control) => revealed(control)) },
-    ),
-  };
+  return defined({
+    listeners,
+    servers,
+    virtualHosts: sectionDelta(from.virtualHosts, to.virtualHosts),
+    routes: sectionDelta(from.routes, to.routes),
+    upstreams: sectionDelta(from.upstreams, to.upstreams),
+    certificates: mapUpserts(sectionDelta(from.certificates, to.certificates), toPlainCertificate),
+    policies: sectionDelta(from.policies, to.policies),
+    accessControls: mapUpserts(sectionDelta(from.accessControls, to.accessControls), (one) => revealed(one)),
+  });
 }
 
 export function isEmptyDelta(delta: ConfigurationDelta): boolean {
   return Object.keys(delta).length === 0;
-}
-
-function present<K extends string, V>(name: K, value: V | undefined): Partial<Record<K, V>> {
-  // A computed key has the type `string`; the name is known to be K.
-  return value === undefined ? {} : ({ [name]: value } as Record<K, V>);
 }
 
 function sectionDelta<T extends { readonly key: string }>(

@@ -6,8 +6,8 @@ import type { Upstream } from '../../../shared/ir/upstream.js';
 import { updateMap } from '../../../shared/util/collections/versioned-map.js';
 import { SecretBytes } from '../../../shared/util/secret-bytes.js';
 import type { PlainControl } from '../../pipeline/access/compiled-control.js';
-import type { ConfigurationDelta, PlainCertificate } from './configuration-delta.js';
-import type { SectionDelta } from './section-delta.js';
+import type { ConfigurationDelta } from './configuration-delta.js';
+import { mapUpserts, type SectionDelta } from './section-delta.js';
 import { type ServerChange, withServerChanges } from './server-changes.js';
 
 /**
@@ -26,21 +26,27 @@ export class ConfigurationTables {
     this.routes = updated(before?.routes, delta.routes);
     this.virtualHosts = updated(
       before?.virtualHosts,
-      mapped(delta.virtualHosts, (host) => ({
+      mapUpserts(delta.virtualHosts, (host) => ({
         ...host,
         routes: namedKeys(host.routes, this.routes),
       })),
     );
     this.listeners = updated(
       before?.listeners,
-      mapped(delta.listeners, (listener) => ({
+      mapUpserts(delta.listeners, (listener) => ({
         ...listener,
         servers: listener.servers.map((server) => withNamedHosts(server, this.virtualHosts)),
       })),
     );
     if (delta.servers) this.listeners = withServers(this.listeners, delta.servers, this.virtualHosts);
     this.upstreams = updated(before?.upstreams, delta.upstreams);
-    this.certificates = updated(before?.certificates, toCertificates(delta.certificates));
+    this.certificates = updated(
+      before?.certificates,
+      mapUpserts(delta.certificates, (plain) => ({
+        ...plain,
+        privateKey: new SecretBytes(plain.privateKey),
+      })),
+    );
     this.policies = updated(before?.policies, delta.policies);
     this.accessControls = updated(before?.accessControls, delta.accessControls);
   }
@@ -75,13 +81,6 @@ function updated<T extends { readonly key: string }>(
   ]);
 }
 
-function mapped<T>(
-  delta: SectionDelta<T> | undefined,
-  change: (element: T) => T,
-): SectionDelta<T> | undefined {
-  return delta && { removals: delta.removals, upserts: delta.upserts.map(change) };
-}
-
 /** A message has one copy of a key for each reference. Sharing a single string saves memory and speeds up lookups. */
 function namedKeys(keys: readonly string[], table: ReadonlyMap<string, { readonly key: string }>): string[] {
   return keys.map((key) => table.get(key)?.key ?? key);
@@ -94,19 +93,4 @@ function withNamedHosts(server: Server, hosts: ReadonlyMap<string, VirtualHost>)
     ...server,
     application: { ...application, virtualHosts: namedKeys(application.virtualHosts, hosts) },
   };
-}
-
-function toCertificates(
-  delta: SectionDelta<PlainCertificate> | undefined,
-): SectionDelta<Certificate> | undefined {
-  return (
-    delta && {
-      removals: delta.removals,
-      upserts: delta.upserts.map(({ key, chain, privateKey }) => ({
-        key,
-        chain,
-        privateKey: new SecretBytes(privateKey),
-      })),
-    }
-  );
 }

@@ -11,6 +11,7 @@ import { CauseLog } from '../../../shared/telemetry/cause-log.js';
 import type { ListenerOutcome } from '../../../shared/ir/proxy-engine.js';
 import type { TrafficCounters } from '../../../shared/telemetry/traffic-counters.js';
 import { doInBatches } from '../../../shared/util/async/steps.js';
+import { sum } from '../../../shared/util/collections/collections.js';
 import { AccessLogWriter } from '../../observability/access-log/access-log-writer.js';
 import type { CacheAdministration } from '../../cache/admin/cache-administration.js';
 import type { TierConnection } from '../../cache/tiers/tier-protocol.js';
@@ -134,7 +135,7 @@ export class DataPlane {
 
   /** The number of open client connections and UDP sessions. */
   get connections(): number {
-    return this.#http.protocols.size + this.#http3.size + this.#streams.size;
+    return this.#http.protocols.size + this.#http3.size + this.#streams.relays.size;
   }
 
   /** Applies to everything that starts from now on. */
@@ -159,7 +160,7 @@ export class DataPlane {
     };
     const throttle = isShortOfMemory || files.size > 0 ? shortageOf : undefined;
     this.#http.throttle(throttle);
-    this.#streams.throttle(throttle);
+    this.#streams.relays.throttle = throttle;
   }
 
   connectTier(cache: string, connection: TierConnection): void {
@@ -261,7 +262,7 @@ export class DataPlane {
 
   #heldByNamespace(): ReadonlyMap<string, number> {
     const held = this.#http.protocols.descriptorsByNamespace();
-    this.#streams.countDescriptors(held);
+    this.#streams.relays.countDescriptors(held);
     return held;
   }
 
@@ -302,7 +303,7 @@ export class DataPlane {
     const acceptor = new ConnectionAcceptor({
       runtime: (listener) => this.#revisions.runtimeOf(listener),
       servers: this.#http.protocols,
-      streams: this.#streams,
+      streams: this.#streams.relays,
       counts,
       handshakes: new HandshakeGate(transport, undefined, this.#init.overload),
       offersHttp3: (listener) => this.#http3.isOffered(listener),
@@ -375,10 +376,6 @@ function connectionCounts(
       counters.countConnection(observer.rowOf(listener), 'handshakesFailed', 1);
     },
   };
-}
-
-function sum(values: readonly number[]): number {
-  return values.reduce((total, value) => total + value, 0);
 }
 
 const LOOKUPS = new Topic<{ readonly name: string; readonly addresses: readonly string[] }>('DNS lookups');

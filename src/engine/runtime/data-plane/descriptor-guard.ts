@@ -1,4 +1,5 @@
 import { reportCause } from '../../../shared/causes/report-cause.js';
+import { sum } from '../../../shared/util/collections/collections.js';
 import { Topic, type MessageBus } from '../../base/threads/message-bus.js';
 import type { Logger } from '../../../shared/telemetry/logger.js';
 import type { TrafficCounters } from '../../../shared/telemetry/traffic-counters.js';
@@ -110,7 +111,7 @@ export class DescriptorGuard {
     const [largest] = [...held].filter(([name]) => !this.#throttled.has(name)).sort((a, b) => b[1] - a[1]);
     if (!largest || largest[1] <= this.#fairShare(held)) return;
     this.#throttled.add(largest[0]);
-    this.#releaseLevel = totalOf(held) - (this.#softLimit * RELEASE_SHARE) / this.#options.workers;
+    this.#releaseLevel = sum(held.values()) - (this.#softLimit * RELEASE_SHARE) / this.#options.workers;
     this.#log('namespace holds too many open files, rejecting its new requests', { namespace: largest[0] });
     this.#applyThrottles();
   }
@@ -137,7 +138,7 @@ export class DescriptorGuard {
 
   #release(): void {
     const held = this.#options.holders.heldByNamespace();
-    const hasRoom = totalOf(held) <= this.#releaseLevel;
+    const hasRoom = sum(held.values()) <= this.#releaseLevel;
     for (const namespace of this.#throttled)
       if (hasRoom || (held.get(namespace) ?? 0) <= this.#fairShare(held)) this.#throttled.delete(namespace);
     this.#applyThrottles();
@@ -158,8 +159,4 @@ export class DescriptorGuard {
     this.#loggedAt.set(message, now);
     this.#options.logger.warn({ limit: this.#options.limit, ...fields }, message);
   }
-}
-
-function totalOf(held: ReadonlyMap<string, number>): number {
-  return [...held.values()].reduce((sum, count) => sum + count, 0);
 }

@@ -159,7 +159,7 @@ export class HttpPlane {
     const { tracing, wheel } = this.#services;
     const tokens = this.#tokens;
     bus.subscribe(SESSION_KEYS, ([current, ...earlier]) => {
-      tokens.setKeys([fromHex(current), ...earlier.map(fromHex)]);
+      tokens.setKeys([Buffer.from(current, 'hex'), ...earlier.map((key) => Buffer.from(key, 'hex'))]);
     });
     const collectors: CollectorServices = {
       upstream: (key) => this.#upstreams.get(key),
@@ -215,10 +215,6 @@ export class HttpPlane {
 
 function isHttp({ protocol }: Upstream): boolean {
   return protocol !== 'stream';
-}
-
-function fromHex(text: string): Buffer {
-  return Buffer.from(text, 'hex');
 }
 
 /**

@@ -103,10 +103,7 @@ export class Revisions {
 
   discard(): void {
     this.#prepared = undefined;
-    this.#applyUpstreams(this.#serving.tables);
-  }
-
-  #applyUpstreams({ upstreams, certificates }: ConfigurationTables): void {
+    const { upstreams, certificates } = this.#serving.tables;
     const all = [...upstreams.values()];
     this.#services.http.apply(all, certificates);
     this.#services.streams.apply(all, certificates);

@@ -5,8 +5,6 @@ import { DatagramListener, type DatagramServices } from '../../protocols/l4/data
 import type { RelayServices } from '../../protocols/l4/relay-services.js';
 import { StreamUpstreams } from '../../backends/upstream/stream-upstreams.js';
 import { StreamRelays } from '../../protocols/l4/stream-relays.js';
-import type { Throttle } from '../../pipeline/exchange/throttle.js';
-import type { RelayServer } from '../listeners/connection-acceptor.js';
 import type { EndpointStates } from '../../backends/upstream/endpoint-states.js';
 import type { UpstreamChanges } from '../../backends/upstream/upstream-registry.js';
 import type { SecureContexts } from '../../transport/tls/secure-contexts.js';
@@ -18,13 +16,14 @@ type StreamPlaneInit = Omit<RelayServices, 'upstreams'> &
   };
 
 /** Serves TCP, non-HTTP TLS and UDP, with the upstreams that they share. */
-export class StreamPlane implements RelayServer {
+export class StreamPlane {
+  /** The TCP and TLS relays. UDP sessions are not among them, and end with their sockets. */
+  readonly relays: StreamRelays;
   readonly #services: RelayServices & DatagramServices;
-  readonly #relays: StreamRelays;
 
   constructor(init: StreamPlaneInit) {
     this.#services = { ...init, upstreams: new StreamUpstreams(init.contexts, init.endpoints) };
-    this.#relays = new StreamRelays(this.#services);
+    this.relays = new StreamRelays(this.#services);
   }
 
   /** Ignores the upstreams of other protocols. */
@@ -37,29 +36,12 @@ export class StreamPlane implements RelayServer {
     this.#services.upstreams.update(changes, certificates);
   }
 
-  relay(...connection: Parameters<RelayServer['relay']>): void {
-    this.#relays.relay(...connection);
-  }
-
-  countDescriptors(held: Map<string, number>): void {
-    this.#relays.countDescriptors(held);
-  }
-
-  throttle(throttle: Throttle | undefined): void {
-    this.#relays.throttle = throttle;
-  }
-
   openDatagrams(listener: Listener): Promise<DatagramListener> {
     return DatagramListener.open(listener, this.#services);
   }
 
-  /** The number of open relays. UDP sessions end with their sockets. */
-  get size(): number {
-    return this.#relays.size;
-  }
-
   close(): void {
-    this.#relays.close();
+    this.relays.close();
     this.#services.upstreams.close();
   }
 }

@@ -1,3 +1,4 @@
+import { waitAtMost } from '../../../shared/util/async/wait-at-most.js';
 import type { TierConnection } from '../../cache/tiers/tier-protocol.js';
 import type { Logger } from '../../../shared/telemetry/logger.js';
 
@@ -29,16 +30,7 @@ export async function connectTiers({
     if (connection) await attach(cache, connection);
     missing.delete(cache);
   });
-  let timeout: NodeJS.Timeout | undefined;
-  const late = new Promise<void>((resolve) => {
-    timeout = setTimeout(() => {
-      logger.warn({ caches: [...missing] }, 'the second cache tier is not responding, serving without it');
-      resolve();
-    }, timeoutMs);
-  });
-  try {
-    await Promise.race([Promise.all(connected), late]);
-  } finally {
-    clearTimeout(timeout);
-  }
+  await waitAtMost(Promise.all(connected), timeoutMs);
+  if (missing.size > 0)
+    logger.warn({ caches: [...missing] }, 'the second cache tier is not responding, serving without it');
 }

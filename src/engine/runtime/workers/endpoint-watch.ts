@@ -144,7 +144,7 @@ export class EndpointWatch implements WatchedBackends {
     }
     const { impaired } = this;
     const seen = impaired
-      .map(({ upstream, isPanic, out }) => `${upstream} ${String(isPanic)} ${out.map(idOf).join()}`)
+      .map(({ upstream, isPanic, out }) => [upstream, isPanic, out.map((one) => one.endpoint)].join(' '))
       .join('\n');
     if (seen === this.#seen) return;
     this.#seen = seen;
@@ -221,8 +221,4 @@ function unhealthyAddressesOf(upstream: string, name: AddressChecks): readonly E
     ejections: 0,
     problem: `health check failed: ${problem}`,
   }));
-}
-
-function idOf({ endpoint }: EndpointHealth): string {
-  return endpoint;
 }

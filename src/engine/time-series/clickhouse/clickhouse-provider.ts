@@ -38,8 +38,8 @@ function queryWindow(
     floatExpression === undefined
       ? written
       : written.map((end) => ({ ...end, isIncluded: end.side === 'to' }));
-  const from = latest(ends.filter(({ side }) => side === 'from'));
-  const to = earliest(ends.filter(({ side }) => side === 'to'));
+  const from = tightestEnd(ends, 'from');
+  const to = tightestEnd(ends, 'to');
   if (!from || !to) throw new NotSplittable('no-window');
   const grid = { stepMs: seconds * 1000, phaseMs: 0 };
   const steps = { from: stepAt(grid, from.ms), to: stepAt(grid, to.isIncluded ? to.ms : to.ms - 1) };
@@ -54,16 +54,11 @@ function queryWindow(
   return { grid, ...aligned };
 }
 
-function latest(ends: readonly TimeEnd[]): TimeEnd | undefined {
-  const ms = Math.max(...ends.map((end) => end.ms));
-  const last = ends.filter((end) => end.ms === ms);
-  return last.find(({ isIncluded }) => !isIncluded) ?? last[0];
-}
-
-function earliest(ends: readonly TimeEnd[]): TimeEnd | undefined {
-  const ms = Math.min(...ends.map((end) => end.ms));
-  const first = ends.filter((end) => end.ms === ms);
-  return first.find(({ isIncluded }) => !isIncluded) ?? first[0];
+function tightestEnd(all: readonly TimeEnd[], side: TimeEnd['side']): TimeEnd | undefined {
+  const ends = all.filter((end) => end.side === side);
+  const ms = (side === 'from' ? Math.max : Math.min)(...ends.map((end) => end.ms));
+  const tightest = ends.filter((end) => end.ms === ms);
+  return tightest.find(({ isIncluded }) => !isIncluded) ?? tightest[0];
 }
 
 /** ClickHouse's HTTP interface. The query is either in the URL or in the body. */

@@ -43,7 +43,7 @@ function isEnd(reader: TokenReader, ends: readonly string[]): boolean {
 function requireKnown(reader: TokenReader, token: Token): void {
   if (token.type === 'quoted' && reader.is('(')) throw new NotSplittable('function');
   if (token.type !== 'name') return;
-  if (isForbiddenWord(token.text)) throw new NotSplittable(`word-${token.text.toLowerCase()}`);
+  if (FORBIDDEN.test(token.text.toLowerCase())) throw new NotSplittable(`word-${token.text.toLowerCase()}`);
   if (reader.is('(') && !isKnownFunction(token.text))
     throw new NotSplittable(`function-${token.text.toLowerCase()}`);
   // The result of a lookup in a table changes with that table.
@@ -138,8 +138,4 @@ function isAggregate(word: string): boolean {
 export function aggregatesOf(text: string): readonly string[] {
   const texts = tokensOf(text, CLICKHOUSE_SQL).map((token) => token.text.toLowerCase());
   return texts.filter((word, at) => texts[at + 1] === '(' && isAggregate(word));
-}
-
-function isForbiddenWord(name: string): boolean {
-  return FORBIDDEN.test(name.toLowerCase());
 }

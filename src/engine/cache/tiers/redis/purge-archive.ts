@@ -1,3 +1,4 @@
+import { defined } from '../../../../shared/util/collections/collections.js';
 import { messageOf } from '../../../../shared/util/errors.js';
 import { ownerOf, type Purge, widened } from '../../stores/purge.js';
 import { MAX_PURGES } from '../purge-list.js';
@@ -68,12 +69,5 @@ export class PurgeArchive {
 }
 
 function upTo({ atMs, position }: Purge, { namespace, scope }: Pick<Purge, 'namespace' | 'scope'>): Purge {
-  return {
-    by: 'everything',
-    isSoft: false,
-    atMs,
-    ...(position !== undefined && { position }),
-    ...(namespace !== undefined && { namespace }),
-    ...(scope !== undefined && { scope }),
-  };
+  return { by: 'everything', isSoft: false, atMs, ...defined({ position, namespace, scope }) };
 }

@@ -55,7 +55,7 @@ export class RedisRecords {
       return values.map((value) => recordIn(value, generation));
     }
     const [generation, ...values] = await this.#fieldsOf(hash, [GENERATION, ...keys.map(digestOf)]);
-    const records = values.map(bufferOf);
+    const records = values.map((value) => value ?? undefined);
     if (!generation) return records;
     combineCommands(this.#client);
     return Promise.all(
@@ -161,16 +161,11 @@ function isUnavailable(error: unknown): boolean {
 }
 
 /** The record in the value of a separate key, unless it belongs to another generation. */
-function recordIn(reply: unknown, generation: Buffer | null): Buffer | undefined {
-  const value = bufferOf(reply);
+function recordIn(value: Buffer | null, generation: Buffer | null): Buffer | undefined {
   if (!value || !generation) return undefined;
   return value.subarray(0, GENERATION_LENGTH).equals(generation)
     ? value.subarray(GENERATION_LENGTH)
     : undefined;
-}
-
-function bufferOf(reply: unknown): Buffer | undefined {
-  return Buffer.isBuffer(reply) ? reply : undefined;
 }
 
 /** Throws the first error of a transaction. */
