@@ -83,7 +83,6 @@ const STAGE_OF_TYPE = new Map(
   CONTROLS.flatMap(({ stage, types }) => Object.keys(types).map((type) => [type, stage] as const)),
 );
 
-/** A control as a step of a rule. */
 export function toRuleControl(control: AccessControl, owner: TrustLevel): RuleControl {
   const description = descriptionOf(control);
   return {

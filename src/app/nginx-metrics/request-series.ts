@@ -1,5 +1,11 @@
-import type { Histogram, LabelSet, NginxBatch } from '../../engine/observability/nginx/nginx-recorder.js';
-import { HISTOGRAMS, MAX_LABEL_SETS, ROW_LENGTH } from '../../engine/observability/nginx/nginx-recorder.js';
+import {
+  type Histogram,
+  HISTOGRAMS,
+  type LabelSet,
+  MAX_LABEL_SETS,
+  type NginxBatch,
+  ROW_LENGTH,
+} from '../../engine/observability/nginx/nginx-recorder.js';
 import type { HttpRoute, IngressLocation } from '../../shared/ir/http.js';
 import { OTHERS } from '../../shared/telemetry/row-table.js';
 import { addCount } from '../../shared/util/collections/collections.js';

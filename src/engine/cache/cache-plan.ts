@@ -93,7 +93,7 @@ export class CachePlans {
     const owner = cacheOwner.current;
     const { stores, negativeCaches, tagFields = DEFAULT_TAG_FIELDS } = this.#settings;
     const { onStoring = ignore, entryPointOf = socketOf } = this.#settings;
-    const negativeTtls = negativeTtlsOf(negativeCaches, policy);
+    const negativeTtls = negativeCaches.get(policy.negativeCacheName ?? '') ?? NO_TTLS;
     return {
       owner,
       scope: new StoringScope(policy),
@@ -120,13 +120,6 @@ export class CachePlans {
       record: new StoringRecord(rule, backend, onStoring),
     };
   }
-}
-
-function negativeTtlsOf(
-  caches: CacheStores['negativeCaches'],
-  { negativeCacheName = '' }: CachePolicy,
-): ReadonlyMap<number, number> {
-  return caches.get(negativeCacheName) ?? NO_TTLS;
 }
 
 /** The keys under which earlier releases have stored a rule's responses. */

@@ -29,7 +29,6 @@ export interface FilterFailure {
   readonly message: string;
 }
 
-/** A failure as a worker reports it. */
 export interface FilterFailureReport extends FilterFailure {
   /** `namespace/name`. */
   readonly filter: string;

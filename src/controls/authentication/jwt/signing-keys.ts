@@ -11,7 +11,6 @@ import type { KeySetShare } from './known-key-sets.js';
 
 export const jose = lazyLibrary<typeof Jose>('jose');
 
-/** The keys that tokens are signed with. */
 export interface SigningKeys {
   /** Changes when the keys change. Tokens that were verified with earlier keys must then be verified again. */
   readonly revision: number;

@@ -16,8 +16,7 @@ import {
 } from '../../../shared/ir/upstream.js';
 import type { Connector } from '../upstream/balanced-upstream.js';
 import { addressOf, authorityOf } from '../../pipeline/exchange/attempts/endpoint-names.js';
-import type { EndpointConnector } from '../../pipeline/exchange/backend/upstream.js';
-import { isUnavailable } from '../../pipeline/exchange/backend/upstream.js';
+import { type EndpointConnector, isUnavailable } from '../../pipeline/exchange/backend/upstream.js';
 import type { StreamEndpoint } from '../upstream/stream-endpoint.js';
 import type { UpstreamRegistry } from '../upstream/upstream-registry.js';
 import type { Transport } from '../../transport/transport.js';

@@ -14,7 +14,6 @@ export interface HitTerms {
   readonly explanation?: string;
   readonly ownFields?: readonly string[] | undefined;
   readonly policy: CachePolicy;
-  /** The remaining lifetime, in ms. */
   readonly remainingMs: number;
   readonly nowMs: number;
 }

@@ -16,7 +16,6 @@ export interface Hit extends CacheResult {
   readonly permit: ServePermit;
   readonly ownFields: readonly string[] | undefined;
   readonly policy: CachePolicy;
-  /** The remaining lifetime, in ms. */
   readonly remainingMs: number;
   /** The client's conditional and Range headers, which may have been removed from the forwarded request. */
   readonly conditions: Fields;

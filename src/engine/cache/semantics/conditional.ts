@@ -7,7 +7,6 @@ import { parseHttpDate } from './http-date.js';
 interface Validators {
   readonly etag: string | undefined;
   readonly lastModified: string | undefined;
-  /** Date of the response, in ms. */
   readonly dateMs: number;
 }
 

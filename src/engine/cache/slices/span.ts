@@ -13,7 +13,6 @@ import type { StoredSlices } from './stored-slices.js';
 /** Requests in other workers wait for a span for about this long. Then they fetch what is left themselves. */
 const AWAITED_MS = 500;
 
-/** A response that reads a span. */
 export interface SpanReader {
   /** More bytes have arrived, or the span has stalled or failed. */
   onProgress(): void;

@@ -41,7 +41,6 @@ export class HeaderOperations implements ResponseStep {
     if (this.#added) fields.addBlock(this.#added);
   }
 
-  /** Returns the operations as a request step. */
   asRequestStep(): RequestStep {
     return {
       run: (exchange): StepOutcome => {

@@ -7,8 +7,15 @@ import { addressOf } from '../exchange/attempts/endpoint-names.js';
 import type { Affinity, BackendEntry, StepExchange } from '../exchange/exchange.js';
 import { cookiesForAffinity, cookieValuesOf } from '../exchange/message/cookies.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
-import { cookiePathOf, hasBackend, isOver, needsRenewal, sessionCookie } from './session-affinity.js';
-import { type AffinityOptions, mayWithholdCookie } from './session-affinity.js';
+import {
+  type AffinityOptions,
+  cookiePathOf,
+  hasBackend,
+  isOver,
+  mayWithholdCookie,
+  needsRenewal,
+  sessionCookie,
+} from './session-affinity.js';
 import { type OpenedSession, type Session, type Token, unverifiedToken } from './session-token.js';
 
 /** Each value may cost a signature check. */

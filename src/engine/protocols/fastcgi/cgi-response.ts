@@ -17,7 +17,6 @@ const NOT_FOR_CLIENTS = [
   ...NEVER_FORWARDED_NAMES,
 ];
 
-/** A received part of a response. */
 export interface ResponsePart {
   /** Set only on the first part. */
   readonly head: PlainResponseHead | undefined;

@@ -1,5 +1,6 @@
 import { constants } from 'node:crypto';
 import type { ClientValidation } from '../../../shared/ir/tls.js';
+import { lazy } from '../../../shared/util/lazy.js';
 import { loadKoffi } from '../../transport/load-koffi.js';
 import { OpenSslContext } from '../../transport/openssl/openssl-context.js';
 import type { ServerTlsOptions } from '../../transport/transport.js';
@@ -25,12 +26,8 @@ export interface QuicTls extends Pick<ServerTlsOptions, 'context' | 'clientCerti
 /** Returns undefined to refuse the handshake of the connection `ssl`. */
 type ChooseTls = (ssl: number, serverName: string) => QuicTls | undefined;
 
-let shared: Handshakes | undefined;
-
 /** Throws where Node's OpenSSL has no QUIC server. */
-export function loadHandshakes(): Handshakes {
-  return (shared ??= new Handshakes(loadQuic()));
-}
+export const loadHandshakes = lazy(() => new Handshakes(loadQuic()));
 
 /**
  * The one QUIC context of a thread. It has no certificate: OpenSSL cannot switch the context of a QUIC connection, so each

@@ -1,5 +1,5 @@
 import type { Listener, Server } from '../../../shared/ir/listener.js';
-import type { Certificate, ServerTls } from '../../../shared/ir/tls.js';
+import { type Certificate, type ClientValidation, type ServerTls } from '../../../shared/ir/tls.js';
 import { messageOf } from '../../../shared/util/errors.js';
 import type { Steps } from '../../../shared/util/async/steps.js';
 import { TrustedProxies } from '../../pipeline/exchange/client-address/trusted-proxies.js';
@@ -145,9 +145,7 @@ function streamOf(
     : undefined;
 }
 
-function clientCertificateOf(
-  mode: 'require' | 'insecure-fallback' | undefined,
-): 'none' | 'request' | 'require' {
+function clientCertificateOf(mode: ClientValidation['mode'] | undefined): 'none' | 'request' | 'require' {
   if (mode === undefined) return 'none';
   return mode === 'require' ? 'require' : 'request';
 }

@@ -90,7 +90,6 @@ export class EndpointWatch implements WatchedBackends {
     this.#wheel?.stop();
   }
 
-  /** The health of each watched endpoint. */
   get endpoints(): readonly EndpointHealth[] {
     return this.#watched.flatMap(({ key }) =>
       [...this.rows.statesOf(key)].map(([endpoint, state]) => this.#healthOf(key, endpoint, state)),

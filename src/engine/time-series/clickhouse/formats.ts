@@ -21,7 +21,6 @@ function textOf(body: Buffer): string {
   return body.toString();
 }
 
-/** One row on each line. */
 function linesFormat({ contentType, comma, headings, lastCell, rowEnd = '' }: LinesOptions): ResponseFormat {
   return {
     contentType,

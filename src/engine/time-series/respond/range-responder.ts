@@ -1,4 +1,4 @@
-import { refuseAfter } from '../fetch/recording-tap.js';
+import { type RecordingServices, refuseAfter } from '../fetch/recording-tap.js';
 import { type Counters, STEPS_FETCHED, STEPS_STORED } from '../../../shared/telemetry/engine-counters.js';
 import { hashText } from '../../../shared/util/hash.js';
 import type { SeriesFindings } from '../../cache/admin/series-findings.js';
@@ -15,7 +15,6 @@ import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import { SelfCheck } from '../check/self-check.js';
 import type { FlightOutcome } from '../fetch/series-flights.js';
 import type { RecentRefusals } from '../fetch/recent-refusals.js';
-import type { RecordingServices } from '../fetch/recording-tap.js';
 import { relayResponse } from '../fetch/relay-response.js';
 import { type RequestedRangeQuery, SeriesFetcher } from '../fetch/series-fetcher.js';
 import type { RangeQuery, WholeQuery } from '../provider.js';
@@ -88,7 +87,6 @@ const CHANGING_SERIES = 'changing-series';
 /** The stored parts no longer fit together, so the whole window is fetched and stored again. */
 const REPAIRABLE = new Set([CHANGING_SERIES, OVERLAP_DIFFERS]);
 
-/** Responds to range queries. */
 export class RangeResponder {
   readonly #services: RangeServices;
   readonly #recent = new RecentResponses();

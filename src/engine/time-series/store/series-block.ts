@@ -16,7 +16,6 @@ export function blocksOf({ from, to }: StepRange): readonly number[] {
   return Array.from({ length: Math.floor(to / BLOCK_STEPS) - first + 1 }, (_, index) => first + index);
 }
 
-/** The steps of a block. */
 export function stepsOf(block: number): StepRange {
   return { from: block * BLOCK_STEPS, to: (block + 1) * BLOCK_STEPS - 1 };
 }

@@ -114,7 +114,6 @@ export class TokenReader {
     return this.peek()?.start ?? this.statement.length;
   }
 
-  /** Where the last token ended. */
   get lastEnd(): number {
     return this.#tokens[this.#at - 1]?.end ?? 0;
   }

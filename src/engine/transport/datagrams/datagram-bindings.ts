@@ -1,3 +1,4 @@
+import { lazy } from '../../../shared/util/lazy.js';
 import { binding, functionOf, numberOf, recordOf, requireMethods } from '../native-modules.js';
 import type { DatagramHandler, DatagramPeer } from './datagram-socket.js';
 
@@ -56,13 +57,8 @@ export interface UdpBindings {
 
 const METHODS = ['bind', 'bind6', 'connect', 'connect6', 'recvStart', 'send', 'send6', 'getSendQueueSize'];
 
-let loaded: UdpBindings | undefined;
-
 /** Returns the bindings, or throws an error that names what this Node version lacks. Loaded once per thread. */
-export function loadUdpBindings(): UdpBindings {
-  loaded ??= findUdpBindings();
-  return loaded;
-}
+export const loadUdpBindings = lazy(findUdpBindings);
 
 function findUdpBindings(): UdpBindings {
   const udp = binding(Reflect.get(process, 'binding'), 'udp_wrap');

@@ -2,6 +2,7 @@
  * The types of libuv's handles as `process.binding` exposes them on Node 24. If Node removes or changes them,
  * {@link loadBindings} reports it and the `net` transport is used instead.
  */
+import { lazy } from '../../../shared/util/lazy.js';
 import { binding, functionOf, numberOf, recordOf, requireMethods } from '../native-modules.js';
 import type { DescribedCertificate } from '../tls/shown-issuers.js';
 import type { TransportError } from '../transport.js';
@@ -157,13 +158,8 @@ export interface HandleBindings {
 /** libuv's end of file. */
 export const UV_EOF = -4095;
 
-let loaded: HandleBindings | undefined;
-
 /** Returns the bindings, or throws an error that names what this Node version lacks. Loaded once per thread. */
-export function loadBindings(): HandleBindings {
-  loaded ??= findBindings(Reflect.get(process, 'binding'));
-  return loaded;
-}
+export const loadBindings = lazy(() => findBindings(Reflect.get(process, 'binding')));
 
 /** Takes `process.binding` as a parameter, so that its absence can be tested. */
 export function findBindings(get: unknown): HandleBindings {

@@ -33,7 +33,6 @@ export class HandleInput implements StreamReader {
   #flushing = false;
   /** The handler is ready for more bytes. */
   #wanted = false;
-  /** The handle is currently reading. */
   #reading = false;
   #peerEnded = false;
   #endReported = false;

@@ -4,6 +4,7 @@
  * from its buffer.
  */
 import type Koffi from 'koffi';
+import { lazy } from '../../../shared/util/lazy.js';
 import { loadKoffi } from '../load-koffi.js';
 import type { TransportError } from '../transport-error.js';
 
@@ -104,12 +105,8 @@ const NPN_NEGOTIATED = 1;
 const EXTENSION = { ok: 0, fatal: 2, ignored: 3 } as const;
 const NOTHING = Buffer.alloc(0);
 
-let loaded: OpenSsl | undefined;
-
 /** Throws if Node does not export its OpenSSL symbols. */
-export function loadOpenSsl(): OpenSsl {
-  return (loaded ??= new OpenSsl(loadKoffi()));
-}
+export const loadOpenSsl = lazy(() => new OpenSsl(loadKoffi()));
 
 let isCallable: boolean | undefined;
 

@@ -18,7 +18,8 @@ export interface IpAddress {
 export function parseIp(text: string): IpAddress | undefined {
   const version = isIP(text);
   if ((version !== 4 && version !== 6) || text.includes('%')) return undefined;
-  return { version, value: bytesToNumber(ipaddr.parse(text).toByteArray()) };
+  const bytes = ipaddr.parse(text).toByteArray();
+  return { version, value: bytes.reduce((sum, byte) => sum * 256n + BigInt(byte), 0n) };
 }
 
 /** Reads `192.0.2.0/28`, `192.0.2.10-192.0.2.19` or a single address. A CIDR includes all of its addresses. */
@@ -49,8 +50,4 @@ export function formatIp({ version, value }: IpAddress): string {
     Number((value >> BigInt(8 * (size - 1 - index))) & 255n),
   );
   return ipaddr.fromByteArray(bytes).toString();
-}
-
-function bytesToNumber(bytes: readonly number[]): bigint {
-  return bytes.reduce((sum, byte) => sum * 256n + BigInt(byte), 0n);
 }

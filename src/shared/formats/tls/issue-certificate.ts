@@ -6,7 +6,7 @@ import {
   randomBytes,
   sign,
 } from 'node:crypto';
-import { isIPv4 } from 'node:net';
+import ipaddr from 'ipaddr.js';
 
 export interface CertificateRequest {
   readonly commonName: string;
@@ -79,7 +79,7 @@ function extensions(request: CertificateRequest, publicKey: Buffer, issuerKey: B
   const alternatives = [
     ...(request.dnsNames ?? []).map((value) => der(0x82, Buffer.from(value, 'latin1'))),
     ...(request.uris ?? []).map((value) => der(0x86, Buffer.from(value, 'latin1'))),
-    ...(request.ipAddresses ?? []).map((value) => der(0x87, addressBytes(value))),
+    ...(request.ipAddresses ?? []).map((value) => der(0x87, Buffer.from(ipaddr.parse(value).toByteArray()))),
   ];
   if (alternatives.length > 0) list.push(extension('551d11', false, sequence(...alternatives)));
   return list;
@@ -94,16 +94,6 @@ function serialNumber(): Buffer {
 
 function keyIdentifier(publicKey: Buffer): Buffer {
   return createHash('sha1').update(publicKey).digest();
-}
-
-function addressBytes(address: string): Buffer {
-  if (isIPv4(address)) return Buffer.from(address.split('.').map(Number));
-  const [head = '', tail] = address.split('::');
-  const groups = (text: string): string[] => (text === '' ? [] : text.split(':'));
-  const left = groups(head);
-  const right = groups(tail ?? '');
-  const middle = Array.from({ length: 8 - left.length - right.length }, () => '0');
-  return Buffer.from([...left, ...middle, ...right].map((group) => group.padStart(4, '0')).join(''), 'hex');
 }
 
 function der(tag: number, content: Buffer): Buffer {

@@ -167,7 +167,6 @@ export class StoreMemory {
     return this.viewOf(this.bodyAt.get(slot) * UNIT, bytes);
   }
 
-  /** Returns a view of bytes in the slab. */
   viewOf(at: number, bytes: number): Buffer {
     return Buffer.from(this.shared, this.slabAt + at, bytes);
   }

@@ -36,7 +36,6 @@ export interface ServiceCallOptions extends Pick<OutboundRequest, 'isExclusive'>
   readonly namespace?: string | undefined;
   /** The `address:port` to try first, while that endpoint is healthy. */
   readonly preferred?: string | undefined;
-  /** Called with the endpoint of each attempt. */
   readonly onAttempt?: (endpoint: UpstreamEndpoint) => void;
   /** The call changes nothing, so it may be repeated whatever its method. */
   readonly isQuery?: boolean;
@@ -298,7 +297,6 @@ export abstract class ServiceCall extends Timer implements Sender<EndpointConnec
     for (const attempt of this.#open) attempt.stream.abort();
   }
 
-  /** Ends the call with a response. @returns false if it had already ended. */
   protected end(): boolean {
     if (!this.#isOver) this.#winner?.responded();
     return this.#stop();
