@@ -9,7 +9,7 @@ import type { KubeConfigLocation } from '../../control-plane/kube/client/kube-co
 import { KubeListWatch } from '../../control-plane/kube/watch/list-watch.js';
 import { isRecord } from '../../shared/util/is-record.js';
 import { isKongAbsent } from '../../control-plane/kube/discovery/discover-group.js';
-import { connect } from './read-ingresses.js';
+import { createKubeClient } from './read-ingresses.js';
 
 const OWN_KINDS: readonly Kind[] = [
   'GatewayClass',
@@ -82,7 +82,7 @@ export async function listGatewayObjects(
   location: KubeConfigLocation,
   scope?: 'traefik',
 ): Promise<GatewayObjects> {
-  const client = connect(location);
+  const client = createKubeClient(location);
   try {
     const lacksKong = scope !== undefined || (await isKongAbsent(client));
     const forbidden: string[] = [];

@@ -44,7 +44,7 @@ export async function readIngresses(
   location: KubeConfigLocation,
   nginxConfigMaps: readonly string[],
 ): Promise<ReadIngresses> {
-  const client = connect(location);
+  const client = createKubeClient(location);
   try {
     const [ingresses, classes, services, cachePolicies, trafficPolicies, grants] = await Promise.all([
       readKind(client, 'Ingress'),
@@ -103,7 +103,7 @@ export async function readKinds(
   readonly foreign: readonly unknown[];
   readonly forbidden: readonly string[];
 }> {
-  const client = connect(location);
+  const client = createKubeClient(location);
   try {
     const items = new Map<Kind, readonly unknown[]>();
     for (const kind of kinds) items.set(kind, await listKind(client, kind));
@@ -123,7 +123,7 @@ export async function readOptionalKinds(
   location: KubeConfigLocation,
   kinds: readonly { readonly resource: string; readonly version: string }[],
 ): Promise<{ readonly objects: readonly unknown[]; readonly unlisted: readonly string[] }> {
-  const client = connect(location);
+  const client = createKubeClient(location);
   const lists = await Promise.all(
     kinds.map(({ resource, version }) => listForeign(client, resource, version).catch(() => undefined)),
   );
@@ -152,7 +152,7 @@ async function listForeign(
   }
 }
 
-export function connect(location: KubeConfigLocation): HttpKubeClient {
+export function createKubeClient(location: KubeConfigLocation): HttpKubeClient {
   const authentication = new KubeAuthentication(() => loadKubeConfig(location), systemClock);
   return new HttpKubeClient(authentication, `trickster-gateway/${productVersion()}`);
 }

@@ -9,6 +9,7 @@ import {
 } from '../../../shared/formats/credentials/htpasswd.js';
 import { named, optional, value } from '../../../shared/formats/options/fields.js';
 import { oneOf, readName, readText } from '../../../shared/formats/options/readers.js';
+import { defined } from '../../../shared/util/collections/collections.js';
 import { SecretBytes } from '../../../shared/util/secret-bytes.js';
 import { type References, Unresolved } from '../../control-definition.js';
 import { flag, header, text } from '../../schema-parts.js';
@@ -111,9 +112,7 @@ function basicOf(options: Options, readFile: ReadFile): BasicSettings {
   return {
     users: new SecretBytes(JSON.stringify(Object.fromEntries(usersOf(options, readFile)))),
     forwardCredentials: options.proxy_preserve ?? isObserver,
-    ...(config.realm !== undefined && { realm: config.realm }),
-    ...(config.showLoginForm !== undefined && { prompt: config.showLoginForm }),
-    ...(userHeader !== undefined && { userHeader }),
+    ...defined({ realm: config.realm, prompt: config.showLoginForm, userHeader }),
   };
 }
 

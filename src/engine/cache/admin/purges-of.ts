@@ -1,5 +1,6 @@
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import type { PurgeRequest } from '../../../shared/ir/purge-request.js';
+import { defined } from '../../../shared/util/collections/collections.js';
 import { uriReducerOf } from '../keys/key-query.js';
 import { asHeaderText, normalAuthority, normalTarget } from '../keys/normal-uri.js';
 import type { Purge, PurgeTarget } from '../stores/purge.js';
@@ -22,9 +23,7 @@ export function purgesOf(request: PurgeRequest, { nowMs, policies }: PurgeTerms)
     ...target,
     isSoft,
     atMs,
-    ...(namespace !== undefined && { namespace }),
-    ...(scope !== undefined && { scope }),
-    ...(pattern !== undefined && { pattern }),
+    ...defined({ namespace, scope, pattern }),
     ...(request.revalidatesDisk && { revalidates: true }),
   }));
 }

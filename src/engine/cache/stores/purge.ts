@@ -1,3 +1,4 @@
+import { defined } from '../../../shared/util/collections/collections.js';
 import { isRecord } from '../../../shared/util/is-record.js';
 import { currentAge, type StoredResponse } from '../stored-response.js';
 import { type CompiledPatterns, matchesPattern } from './purge-pattern.js';
@@ -67,15 +68,8 @@ export function purgeOfEverything(atMs: number): Purge {
 
 /** Stands in for a purge that cannot be kept: it selects everything in the same namespace and policy. */
 export function widened({ isSoft, atMs, isOrdered, position, namespace, scope }: Purge): Purge {
-  return {
-    by: 'everything',
-    isSoft,
-    atMs,
-    ...(isOrdered && { isOrdered }),
-    ...(namespace !== undefined && { namespace }),
-    ...(scope !== undefined && { scope }),
-    ...(position !== undefined && { position }),
-  };
+  const limits = defined({ namespace, scope, position });
+  return { by: 'everything', isSoft, atMs, ...(isOrdered && { isOrdered }), ...limits };
 }
 
 /** Whether a purge that is being carried out covers a stored response. */

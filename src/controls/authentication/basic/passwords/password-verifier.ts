@@ -34,7 +34,7 @@ export class PasswordThread implements PasswordVerifier {
         const { channel } = (this.#running ??= this.#start());
         return await channel.call(VERIFY, { password, stored });
       } finally {
-        this.#rest();
+        this.#idle = setTimeout(() => void this.close(), IDLE_MS).unref();
       }
     });
   }
@@ -46,12 +46,6 @@ export class PasswordThread implements PasswordVerifier {
     // A call that arrives while the thread exits starts a new one.
     this.#running = undefined;
     await running?.worker.terminate();
-  }
-
-  #rest(): void {
-    this.#idle = setTimeout(() => {
-      void this.close();
-    }, IDLE_MS).unref();
   }
 
   #start(): { readonly worker: Worker; readonly channel: ThreadChannel } {
