@@ -48,7 +48,6 @@ const METHODS: readonly MethodDefinition[] = [
 ];
 const METHOD_FIELDS = METHODS.map(({ field }) => field);
 
-/** Access control by the identity of the client. */
 const policySchema = Type.Optional(
   Type.Object(
     {

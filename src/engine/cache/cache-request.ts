@@ -10,20 +10,16 @@ import { mayValidate, type ServePermit } from './sharing/serving-gate.js';
 import { privateKeyOf, type Requester } from './sharing/requester.js';
 import { remainingMs, type StoredResponse } from './stored-response.js';
 import type { CacheKey } from './stores/cache-key.js';
-import type { CacheStore } from './stores/cache-store.js';
 import { keyPart } from './keys/cache-keys.js';
-import { namesOn, VARIANT_INDEX_STATUS } from './keys/variants.js';
+import { namesOn, type UriLookup, VARIANT_INDEX_STATUS } from './keys/variants.js';
 import { concealed, selectorsOf } from './keys/vary.js';
 import type { TierAddress } from './tiers/lower-tier.js';
 import { reliableValidators } from './semantics/conditional.js';
 import { removeEverySpelling } from '../pipeline/exchange/message/field-spellings.js';
 
 /** A GET or HEAD request that is looked up in the store. */
-export interface CacheRequest {
-  readonly exchange: Exchange;
+export interface CacheRequest extends UriLookup {
   readonly plan: CachePlan;
-  readonly store: CacheStore;
-  readonly uriKey: CacheKey;
   /** The key of the variant that this request selects, or of the URI if no variant is known. */
   readonly key: CacheKey;
   readonly terms: RequestTerms;

@@ -11,7 +11,7 @@ import { candidateOf, isRetiredAsset, permitHit, type ServePermit } from './shar
 import { wholeOnly } from './slices/sliced-response.js';
 import type { CacheKey } from './stores/cache-key.js';
 
-interface AssetServices {
+export interface ServingServices {
   readonly now: () => number;
   /** Sends a fresh object. Returns false if it is gone. */
   readonly serve: (request: CacheRequest, permit: ServePermit) => boolean;
@@ -20,9 +20,9 @@ interface AssetServices {
 }
 
 export class RetiredAssets {
-  readonly #services: AssetServices;
+  readonly #services: ServingServices;
 
-  constructor(services: AssetServices) {
+  constructor(services: ServingServices) {
     this.#services = services;
   }
 

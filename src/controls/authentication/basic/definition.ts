@@ -17,7 +17,6 @@ import { DEFAULT_REALM, type MethodDefinition } from '../method-definition.js';
 import type { MethodOptions, ReadFile } from '../options.js';
 import type { BasicAuth } from './config.js';
 
-/** Users with passwords. */
 export const basicSchema = Type.Optional(
   Type.Object(
     {

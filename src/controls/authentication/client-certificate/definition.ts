@@ -11,7 +11,6 @@ import type { MethodDefinition } from '../method-definition.js';
 import { caOf, type MethodOptions, readAddress, type ReadFile } from '../options.js';
 import type { CertificatePart, ClientCertificateAuth } from './config.js';
 
-/** Certificates of TLS connections. */
 export const clientCertificateSchema = Type.Optional(
   Type.Object(
     {

@@ -7,7 +7,6 @@ import { type References, Unresolved } from '../../control-definition.js';
 import type { MethodDefinition } from '../method-definition.js';
 import type { DigestAuth } from './config.js';
 
-/** Digest authentication. */
 export const digestSchema = Type.Optional(
   Type.Object(
     {

@@ -85,7 +85,6 @@ export const requiredClaim = Type.Object({
   ),
 });
 
-/** JSON Web Tokens. */
 export const jwtSchema = Type.Optional(
   Type.Object(
     {

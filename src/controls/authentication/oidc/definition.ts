@@ -33,7 +33,6 @@ const originField = (description: string) =>
 const urlField = (description: string) =>
   Type.Optional(patterned(`^https?://${HOST}(/[!-~]*)?$`, 'a URL', description));
 
-/** Single sign-on with OpenID Connect. */
 export const oidcSchema = Type.Optional(
   Type.Object(
     {

@@ -109,12 +109,7 @@ const MAX_JOBS = 32;
 /** The delay before retrying a variant that could not be created. */
 const RETRY_MS = 10_000;
 
-interface Job {
-  readonly store: CacheStore;
-  readonly source: StoredObject;
-  readonly coding: VariantCoding;
-  readonly key: CacheKey;
-}
+type Job = Omit<Transcoding, 'since' | 'describe'>;
 
 export class EncodedVariants {
   readonly #now: () => number;

@@ -3,19 +3,15 @@ import { preferredCodings } from '../../pipeline/exchange/message/content-coding
 import { FieldList } from '../../pipeline/exchange/message/fields.js';
 import { type CacheRequest, hasTried, tierAddressOf, withAttempt } from '../cache-request.js';
 import { gzipVariantOf } from '../keys/variants.js';
+import type { ServingServices } from '../retired-assets.js';
 import { candidateOf, permitDecoded, permitHit, type ServePermit } from '../sharing/serving-gate.js';
 import { wholeOnly } from '../slices/sliced-response.js';
 import { isGzip } from '../stored-response.js';
 import type { CacheKey } from '../stores/cache-key.js';
 import type { EncodedVariants } from './encoded-variants.js';
 
-interface ReuseServices {
-  readonly now: () => number;
+interface ReuseServices extends ServingServices {
   readonly encoded: EncodedVariants;
-  /** Sends a fresh object. Returns false if it is gone. */
-  readonly serve: (request: CacheRequest, permit: ServePermit) => boolean;
-  /** Restarts the request as if it had just arrived. */
-  readonly again: (request: CacheRequest) => void;
 }
 
 /** Serves a request that has no variant of its own from the gzip response that the backend sent for another `Accept-Encoding`. */

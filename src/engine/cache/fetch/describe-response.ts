@@ -4,22 +4,19 @@ import { FieldList, type Fields } from '../../pipeline/exchange/message/fields.j
 import type { CachePlan } from '../cache-plan.js';
 import type { CacheRequest } from '../cache-request.js';
 import { selectorsOf } from '../keys/vary.js';
-import { dateOf, initialAge } from '../semantics/lifetime.js';
+import { type ArrivedResponse, dateOf, initialAge } from '../semantics/lifetime.js';
 import { withScopeTag } from '../semantics/response-tags.js';
 import { permitStoring } from '../sharing/storing-gate.js';
 import type { Description, StoredResponse } from '../stored-response.js';
 
 /** The head of a backend's response, after the policy's header operations. */
-export interface Arrival {
-  readonly status: number;
-  readonly fields: Fields;
+export interface Arrival extends ArrivedResponse {
   readonly tags: readonly string[];
   /** The headers of the backend request. */
   readonly sent: Fields;
-  /** That of the endpoint which has responded. */
+  /** The version of the endpoint that has responded. */
   readonly version?: string | undefined;
   readonly requestedAtMs: number;
-  readonly receivedAtMs: number;
 }
 
 /**

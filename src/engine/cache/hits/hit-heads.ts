@@ -3,15 +3,12 @@ import { FieldBlock, fieldLinesOf, FieldList } from '../../pipeline/exchange/mes
 import { PlainResponseHead, SharedResponseHead } from '../../pipeline/exchange/message/heads.js';
 import { addResponseFields } from '../../pipeline/exchange/message/own-fields.js';
 import type { ByteRange } from '../semantics/byte-ranges.js';
-import { resultFields, type ResultStatus } from '../cache-result.js';
+import { type CacheResult, resultFields } from '../cache-result.js';
 import { fieldsNotIn304 } from '../semantics/conditional.js';
 import { currentAge, type StoredResponse } from '../stored-response.js';
 
-export interface HitTerms {
-  readonly status: ResultStatus;
-  /** Parameters of `Cache-Status` without the lifetime. */
-  readonly cacheStatus: string;
-  readonly explanation?: string;
+/** `cacheStatus` does not include the lifetime yet. */
+export interface HitTerms extends CacheResult {
   readonly ownFields?: readonly string[] | undefined;
   readonly policy: CachePolicy;
   readonly remainingMs: number;

@@ -17,7 +17,7 @@ const ACCEPT_ENCODING = 'accept-encoding';
 /** The index of an immutable asset names a variant in each of these codings. The smallest comes first. */
 const ASSET_CODINGS = ['br', 'zstd', 'gzip', 'deflate', 'identity'];
 
-interface UriLookup {
+export interface UriLookup {
   readonly exchange: Exchange;
   readonly store: CacheStore;
   readonly uriKey: CacheKey;

@@ -5,7 +5,7 @@ import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
 import type { UpstreamTarget } from '../../pipeline/exchange/backend/upstream.js';
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import { FieldList } from '../../pipeline/exchange/message/fields.js';
-import { isHtml, VARIANT_INDEX_STATUS } from '../keys/variants.js';
+import { isHtml, type UriLookup, VARIANT_INDEX_STATUS } from '../keys/variants.js';
 import { isSelected } from '../keys/vary.js';
 import { type CacheControl, cacheControlOf } from '../semantics/cache-control.js';
 import type { ArrivedResponse } from '../semantics/lifetime.js';
@@ -13,7 +13,7 @@ import type { Bypass } from '../semantics/request-rules.js';
 import { NO_TERMS, type RequestTerms } from '../semantics/request-terms.js';
 import type { Description } from '../stored-response.js';
 import type { CacheKey } from '../stores/cache-key.js';
-import type { CacheStore, StoredObject } from '../stores/cache-store.js';
+import type { StoredObject } from '../stores/cache-store.js';
 import type { Consent, Requester } from './requester.js';
 import {
   backendLifetime,
@@ -53,11 +53,8 @@ export function bypassOf(
 }
 
 /** A request that looks for a stored response. */
-export interface ServingRequest {
-  readonly exchange: Exchange;
+export interface ServingRequest extends UriLookup {
   readonly requester: Requester;
-  readonly store: CacheStore;
-  readonly uriKey: CacheKey;
   /** The key of the variant that the request selects, or `uriKey` if no variant is known. */
   readonly key: CacheKey;
   readonly terms: RequestTerms;

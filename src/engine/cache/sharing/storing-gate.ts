@@ -3,7 +3,6 @@
  * send personal responses that the RFC would share.
  */
 import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
-import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import type { CacheKeys } from '../keys/cache-keys.js';
 import { isHtml, VARIANT_INDEX_STATUS } from '../keys/variants.js';
@@ -17,8 +16,6 @@ import {
 } from '../semantics/lifetime.js';
 import { NO_TERMS } from '../semantics/request-terms.js';
 import { fieldOf } from '../stored-response.js';
-import type { CacheKey } from '../stores/cache-key.js';
-import type { CacheStore } from '../stores/cache-store.js';
 import type { Requester } from './requester.js';
 import { assess, consentRefusal, isShared, staleTerms, type StoringRules } from './storability.js';
 import { allowsReuse, isNeverFresh, usabilityOf } from './usability.js';
@@ -28,12 +25,7 @@ import { isRetiredAsset, type ServingRequest } from './serving-gate.js';
 export { isShared, type StoringRules };
 
 /** A request whose response is offered to a store. */
-export interface StoringRequest {
-  readonly exchange: Exchange;
-  readonly requester: Requester;
-  readonly uriKey: CacheKey;
-  readonly key: CacheKey;
-  readonly store: CacheStore;
+export interface StoringRequest extends Omit<ServingRequest, 'terms'> {
   readonly plan: ServingRequest['plan'] & {
     readonly keys: Pick<CacheKeys, 'ignoresPartOfQuery'>;
   };

@@ -3,7 +3,11 @@ import { reportCause } from '../../../shared/causes/report-cause.js';
 import type { FastCgi, UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import * as counter from '../../../shared/telemetry/engine-counters.js';
 import { isMoving } from '../../base/time/idle-connections.js';
-import { connectFailureOf, connectOptionsOf } from '../../pipeline/exchange/attempts/connecting.js';
+import {
+  connectFailureOf,
+  connectOptionsOf,
+  type ConnectSettings,
+} from '../../pipeline/exchange/attempts/connecting.js';
 import { connectCauseOf } from '../../pipeline/exchange/attempts/failure-causes.js';
 import type { Attempt } from '../../pipeline/exchange/attempts/attempt.js';
 import { isLocalFault } from '../../transport/transport-faults.js';
@@ -18,7 +22,6 @@ import type { UpstreamFailure } from '../../pipeline/exchange/backend/upstream-f
 import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import { gatewayResponse } from '../../pipeline/exchange/gateway-responses/gateway-response.js';
 import {
-  type ClientTlsOptions,
   type Connection,
   type ConnectionHandler,
   FAILED,
@@ -40,13 +43,10 @@ import {
 } from '../../pipeline/exchange/attempts/backend-connections.js';
 
 /** The options for connecting to an application. */
-export interface FastCgiOptions {
+export interface FastCgiOptions extends ConnectSettings {
   readonly transport: Transport;
   readonly counters: counter.Counters;
-  readonly endpoint: UpstreamEndpoint;
   readonly reachability?: Reachability;
-  readonly connectTimeoutMs: number;
-  readonly tls?: ClientTlsOptions;
   readonly settings: FastCgi;
 }
 

@@ -4,7 +4,7 @@ import type { Listener } from '../../../shared/ir/listener.js';
 import type { ProxyConfiguration } from '../../../shared/ir/proxy-configuration.js';
 import type { Certificate } from '../../../shared/ir/tls.js';
 import type { Upstream } from '../../../shared/ir/upstream.js';
-import { defined } from '../../../shared/util/collections/collections.js';
+import { chunksOf, defined } from '../../../shared/util/collections/collections.js';
 import { listDifference } from '../../../shared/util/collections/differences.js';
 import type { List } from '../../../shared/util/collections/list.js';
 import { revealed } from '../../../shared/util/revealed.js';
@@ -69,4 +69,29 @@ function sectionDelta<T extends { readonly key: string }>(
 
 function toPlainCertificate({ key, chain, privateKey }: Certificate): PlainCertificate {
   return { key, chain, privateKey: privateKey.reveal() };
+}
+
+/**
+ * The sections that may have thousands of elements. A referenced section comes before those that refer to it.
+ */
+const LONG_SECTIONS = ['routes', 'virtualHosts', 'upstreams', 'certificates'] as const;
+/** Few enough elements to deserialise or index within a ms or two. */
+const FEW = 100;
+
+/**
+ * Splits a large delta into a sequence of small ones with the same result. A small delta is returned as the
+ * only part.
+ */
+export function splitDelta(delta: ConfigurationDelta): readonly ConfigurationDelta[] {
+  if (LONG_SECTIONS.every((name) => (delta[name]?.upserts.length ?? 0) <= FEW)) return [delta];
+  const parts: ConfigurationDelta[] = [];
+  let rest = delta;
+  for (const name of LONG_SECTIONS) {
+    const section = delta[name];
+    if (!section) continue;
+    for (const upserts of chunksOf<unknown>(section.upserts, FEW))
+      parts.push({ [name]: { upserts, removals: [] } });
+    rest = { ...rest, [name]: { upserts: [], removals: section.removals } };
+  }
+  return [...parts, rest];
 }

@@ -1,5 +1,11 @@
+import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import type { Counters } from '../../../shared/telemetry/engine-counters.js';
-import type { EndpointConnector } from '../../pipeline/exchange/backend/upstream.js';
+import type {
+  EndpointConnector,
+  OutboundRequest,
+  UpstreamHandler,
+  UpstreamStream,
+} from '../../pipeline/exchange/backend/upstream.js';
 import { FastCgiConnector } from '../../protocols/fastcgi/fastcgi-connector.js';
 import { Http1Connector } from '../../protocols/http1/http1-connector.js';
 import { Http1UpstreamWorker } from '../../protocols/http1/http1-upstream-worker.js';
@@ -7,7 +13,6 @@ import { Http2Connector } from '../../protocols/http2/connector.js';
 import type { TimerWheel } from '../../base/time/timer-wheel.js';
 import type { ConnectorFactory } from '../../backends/upstream/balanced-upstream.js';
 import { Reachability } from '../../pipeline/exchange/attempts/reachability.js';
-import { SchemeConnector } from '../../backends/upstream/scheme-connector.js';
 import { WatchedConnector } from '../../backends/upstream/watched-connector.js';
 import type { BufferPool } from '../../transport/buffer-pool.js';
 import type { ClientTlsOptions, Transport } from '../../transport/transport.js';
@@ -45,4 +50,29 @@ export function httpConnectors(services: ConnectorServices): ConnectorFactory {
     const connector = upstream.tls?.isForHttpsOnly ? new SchemeConnector(create({}), usual) : usual;
     return report ? new WatchedConnector(connector, report, wheel) : connector;
   };
+}
+
+/** Connects to an endpoint with or without TLS, according to the scheme of each request. */
+class SchemeConnector implements EndpointConnector {
+  readonly endpoint: UpstreamEndpoint;
+  readonly reachability: EndpointConnector['reachability'];
+  readonly #byScheme: Readonly<Record<'http' | 'https', EndpointConnector>>;
+
+  constructor(http: EndpointConnector, https: EndpointConnector) {
+    this.endpoint = http.endpoint;
+    this.reachability = http.reachability;
+    this.#byScheme = { http, https };
+  }
+
+  open(request: OutboundRequest, handler: UpstreamHandler): UpstreamStream {
+    return this.#byScheme[request.head.scheme].open(request, handler);
+  }
+
+  retire(): void {
+    for (const connector of Object.values(this.#byScheme)) connector.retire();
+  }
+
+  close(): void {
+    for (const connector of Object.values(this.#byScheme)) connector.close();
+  }
 }

@@ -1,9 +1,15 @@
 import { parseObjectKey } from '../../../shared/formats/object-keys.js';
-import { UNMATCHED_PATH } from '../../pipeline/routing/unmatched-path.js';
+import type {
+  Affinity,
+  BackendChoice,
+  BackendEntry,
+  RequestStep,
+  RuleEntry,
+} from '../../pipeline/exchange/exchange.js';
+import { RESPONDED } from '../../pipeline/exchange/steps/step-outcome.js';
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import { constantHeadersOf, type ExternalAuth } from '../../../shared/ir/http-filter.js';
 import type { HttpRoute, HttpRule, HttpTimeouts, WeightedBackend } from '../../../shared/ir/http.js';
-import type { Affinity, BackendChoice, BackendEntry, RuleEntry } from '../../pipeline/exchange/exchange.js';
 import { RetryBudget } from '../../pipeline/exchange/attempts/retry-budget.js';
 import { countsOf } from '../../pipeline/exchange/shared-counts.js';
 import type { UpstreamTarget } from '../../pipeline/exchange/backend/upstream.js';
@@ -281,3 +287,11 @@ function destinationOf(backend: WeightedBackend, services: RuleServices): Destin
     refusal: { status: 500, reason: `upstream ${backend.upstream ?? ''} is not configured` },
   };
 }
+
+/** Ends the rule for the unmatched paths of an Ingress, with the response that a request without any rule gets. */
+const UNMATCHED_PATH: RequestStep = {
+  run: (exchange) => {
+    exchange.refuse('no-route');
+    return RESPONDED;
+  },
+};

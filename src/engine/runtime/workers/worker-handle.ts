@@ -5,7 +5,7 @@ import { memoryBudget } from '../../../shared/util/memory-budget.js';
 import { descriptorLimit } from '../../../shared/util/process/process-limits.js';
 import type { TierConnection } from '../../cache/tiers/tier-protocol.js';
 import type { LiveOptions } from '../data-plane/data-plane-options.js';
-import { splitDelta } from '../data-plane/delta-parts.js';
+import { splitDelta } from '../data-plane/configuration-delta.js';
 import { CallDeadlines } from '../../base/threads/call-deadlines.js';
 import { Heartbeat } from '../../base/threads/heartbeat.js';
 import { TerminationLock } from '../../base/threads/termination-lock.js';

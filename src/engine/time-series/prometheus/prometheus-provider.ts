@@ -12,8 +12,7 @@ import { HISTOGRAMS, readMatrix } from './matrix.js';
 import { PROMETHEUS_POINTS } from './points.js';
 import { PROMQL } from './promql-words.js';
 import { addWarning, joinFrames } from './query-annotations.js';
-import { type RangeRequest, readRangeRequest, sizeOfRange } from './range-request.js';
-import { readTime } from './times.js';
+import { type RangeRequest, readRangeRequest, readTime, sizeOfRange } from './range-request.js';
 import { isVictoriaMetrics, overlapSteps } from './victoria-metrics.js';
 import { windowDependence, type WindowDependence } from './window-dependence.js';
 

@@ -1,5 +1,5 @@
 import { NotSplittable } from '../syntax/statement-tokens.js';
-import { prometheusDuration } from './times.js';
+import { prometheusDuration } from './range-request.js';
 import { promqlWords, type Word } from './promql-words.js';
 import { dependsInMetricsql } from './victoria-metrics.js';
 

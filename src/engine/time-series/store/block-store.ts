@@ -1,9 +1,8 @@
 import type { StoringTerms } from '../../cache/sharing/verdicts.js';
-import { cacheKeyOf, type CacheKey } from '../../cache/stores/cache-key.js';
+import { type CacheKey, cacheKeyOf } from '../../cache/stores/cache-key.js';
 import type { CacheStore, StoredObject } from '../../cache/stores/cache-store.js';
 import type { SeriesIdentity } from '../query/client-query.js';
 import { describeStored, SERIES_VERSION } from '../describe-stored.js';
-import { loadFromTier } from './load-from-tier.js';
 import { decodeBlock, encodeBlock, type SeriesBlock } from './series-block.js';
 import type { JoinedPart, SeriesPart } from './series-part.js';
 import { unpooledCopy } from './unpooled-copy.js';
@@ -204,4 +203,19 @@ export function copyOf(
   const bytes = copy(leased.subarray(0, stored.response.length));
   store.release(stored, leased);
   return bytes;
+}
+
+/** Looks for a record in the second tier. Resolves with whether memory now holds another version than before. */
+export function loadFromTier(identity: SeriesIdentity, key: CacheKey): Promise<boolean> {
+  const { store, uri } = identity;
+  const { below } = store;
+  // A tier that only this process writes to has nothing newer than memory.
+  if (!below || (!below.isShared && store.lookup(key).length > 0)) return Promise.resolve(false);
+  const former = identity.former && {
+    ...identity.former,
+    key: key.text.replace(identity.key, identity.former.key),
+  };
+  return new Promise((resolve) => {
+    if (!below.loadFromTier({ key: key.text, uri, former }, resolve)) resolve(false);
+  });
 }

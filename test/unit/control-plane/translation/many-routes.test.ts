@@ -1,8 +1,10 @@
 import { expect } from 'chai';
 import type { AnyObject } from '../../../../src/control-plane/apis/objects.js';
-import { configurationDelta } from '../../../../src/engine/runtime/data-plane/configuration-delta.js';
+import {
+  configurationDelta,
+  splitDelta,
+} from '../../../../src/engine/runtime/data-plane/configuration-delta.js';
 import { ConfigurationTables } from '../../../../src/engine/runtime/data-plane/configuration-tables.js';
-import { splitDelta } from '../../../../src/engine/runtime/data-plane/delta-parts.js';
 import { EMPTY_CONFIGURATION } from '../../../../src/shared/ir/proxy-configuration.js';
 import { createTranslator, translate } from '../../../../src/control-plane/translation/translate.js';
 import { sortedBy } from '../../../../src/shared/util/collections/collections.js';
