@@ -84,7 +84,7 @@ export class Pods {
   servicePorts: readonly number[] = [];
   /** By ID of the exchange. */
   readonly visits = new Map<string, Visit[]>();
-  /** By ID: sends more of a response to `events` or `download`. */
+  /** By ID: sends more of a response to `events` or `download`. A mirror has none, because its response reaches no client. */
   readonly writers = new Map<string, (text: string) => void>();
   readonly #connections = new Map<string, Connection>();
   readonly #sockets = new Set<Socket>();
@@ -201,7 +201,7 @@ export class Pods {
       response.writeHead(reply.status, headers).flushHeaders();
       request.pipe(response);
     } else if (verb === 'events' || verb === 'download') {
-      this.writers.set(id, (text) => response.write(text));
+      if (visit.pod !== 'mirror') this.writers.set(id, (text) => response.write(text));
       response.writeHead(200, headers).write('x');
     } else
       request
@@ -252,7 +252,7 @@ export class Pods {
         ...(call.verb === 'ok' && { 'content-length': text.length }),
       });
       if (call.verb === 'events') {
-        this.writers.set(call.id, (text) => socket.write(record(6, text)));
+        if (call.visit.pod !== 'mirror') this.writers.set(call.id, (text) => socket.write(record(6, text)));
         socket.write(record(6, `${head}x`));
       }
       return ['hang', 'events'].includes(call.verb) ? undefined : output(head + text);
