@@ -301,16 +301,16 @@ describe('a cache whose workers serve from disk', function () {
     await start({ diskBytes: 32 * MIB });
     await download('/10000000/first');
     const slow = await open('/10000000/first');
-    for (let index = 0; index < 300; index++) {
+    // A slow disk skips writes, so the number of downloads does not tell how much was evicted.
+    for (let index = 0; (stateOf()?.usage.evictions ?? 0) < 100; index++) {
       await download(index % 30 === 0 ? `/3000000/${index}` : `/100000/${index}`);
       if (index % 5 === 0) await download('/50000/hot');
       expect(diskBytes()).to.be.at.most(32 * MIB);
     }
     await download('/10000000/first', slow);
-    await until(() => (stateOf()?.usage.evictions ?? 0) > 0, 20, 30_000);
     await start({ diskBytes: 32 * MIB });
     expect(await download('/50000/hot')).to.contain('hit');
-    expect(await download('/100000/1')).to.contain('uri-miss');
+    for (const path of ['/100000/1', '/10000000/first']) expect(await download(path)).to.contain('uri-miss');
   });
 
   it('keeps hot objects in memory during a scan of cold ones [extended]', async () => {
