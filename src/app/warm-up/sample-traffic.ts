@@ -87,7 +87,7 @@ class Browsers {
     let unfinished = REQUESTS_PER_VISIT;
     const sendNext = (): void => {
       if (unsent-- <= 0) return;
-      this.#overload.isShedding = this.#overload.isOverloaded = this.#requests % 200 < REFUSED_OF_200;
+      this.#overload.isShedding = this.#requests % 200 < REFUSED_OF_200;
       send(sampleRequest(++this.#requests, visit), onResponse);
       if (unsent === 0 && visit % 3 === 0) socket.end();
     };

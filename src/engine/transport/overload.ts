@@ -1,10 +1,9 @@
+/** Clients that have waited for this share of the limit make the worker skip optional work. */
+const CONGESTION_SHARE = 0.1;
 /** While a worker is overloaded, it refuses the requests that have waited for this share of the limit. */
 const TARGET_SHARE = 0.4;
 /** Every so many late batches, the newest clients are served. Otherwise no request might succeed for long. */
 const NEWEST_EVERY = 8;
-
-/** After this share of the limit in one poll, responses are not compressed. Their sockets wait in no queue. */
-const OPTIONAL_WORK_SHARE = 0.1;
 
 /** The CPU time over which the rate of requests is averaged, roughly. */
 const WINDOW_MS = 500;
@@ -15,24 +14,30 @@ const MAX_COUNT = 0x3fffffff;
 export type NextClients = 'oldest' | 'newest';
 
 /**
- * Decides from the waiting time of clients whether a worker is overloaded. A burst is not an overload, however long it
- * takes to serve. The worker is overloaded once clients that arrived behind a late queue are late as well, and only if
- * requests are the cause.
+ * Decides what a worker leaves undone, from the time that its oldest waiting client has waited.
+ *
+ * From a tenth of the limit until no client waits, the worker is congested: it skips compression, and any work for
+ * clients that have left. A client is late after the whole limit, and once one that arrived behind late clients is late
+ * too, the worker is overloaded. It then refuses the requests that have waited for 40 % of the limit, until none has
+ * done so for as long as the limit.
+ *
+ * A burst is therefore no overload, however long it takes to serve.
  */
 export class Overload {
   /** The longest waiting time that is accepted for long, in ms. 0 means no limit. */
   limitMs = 0;
   /** With more CPU time for each request, the worker is busy with transfers or a few costly requests, and refusing would hit the wrong ones. */
   maxRequestMs = 5;
-  /** Stays true between the batches that are refused. */
-  isOverloaded = false;
   /** The requests that are read now should be refused. */
   isShedding = false;
-  /** When the poll began whose many events are being handled. Infinity outside of such a poll. */
-  polledAt = Infinity;
-  /** Since when all clients have waited for longer than the limit. */
+  /** The arrival time of the oldest input that is not handled yet. Infinity while the worker keeps up. */
+  waitingSince = Infinity;
+  /** The tasks that run after the current batch of clients. Undefined unless a congested worker is reading one. */
+  postponed: (() => void)[] | undefined = undefined;
+  #isCongested = false;
+  #overloadedUntil = -Infinity;
+  /** The time since which the oldest client has always been late. */
   #lateSince = Infinity;
-  #lastLateAt = -Infinity;
   #lateBatches = 0;
   #requests = 0;
   /** The clients that were read meanwhile. Those without a request are relays, uploads and handshakes. */
@@ -40,28 +45,22 @@ export class Overload {
   /** The CPU time of the thread at which `#requests` was zero. */
   #countedSinceMs: number | undefined = undefined;
 
-  /** Called before a batch of clients is read. The oldest client has waited since `arrivedAt`. */
-  planBatch(arrivedAt: number, now: number, cpuMs: number): NextClients {
-    const limitMs = this.isOverloaded ? this.limitMs * TARGET_SHARE : this.limitMs;
-    this.isShedding = false;
-    if (!this.#isBusyWithRequests(cpuMs) || limitMs === 0 || now - arrivedAt <= limitMs) {
-      this.#lateSince = Infinity;
-      if (now - this.#lastLateAt > this.limitMs) this.isOverloaded = false;
-      return 'oldest';
-    }
-    this.#lastLateAt = now;
-    this.#lateSince = Math.min(this.#lateSince, now);
-    this.isOverloaded ||= arrivedAt > this.#lateSince;
-    if (!this.isOverloaded) return 'oldest';
-    this.isShedding = ++this.#lateBatches % NEWEST_EVERY !== 0;
-    return this.isShedding ? 'oldest' : 'newest';
+  get isCongested(): boolean {
+    if (this.waitingSince === Infinity) return false;
+    return (this.#isCongested ||= performance.now() - this.waitingSince > this.limitMs * CONGESTION_SHARE);
   }
 
-  /** Whether so much is waiting that work which a response can do without should be left out. */
-  get skipsOptionalWork(): boolean {
-    return (
-      this.polledAt !== Infinity && performance.now() - this.polledAt > this.limitMs * OPTIONAL_WORK_SHARE
-    );
+  /** Called before a batch of clients is read. The oldest client has waited since `arrivedAt`. */
+  planBatch(arrivedAt: number, now: number, cpuMs: number): NextClients {
+    const isOverloaded = now < this.#overloadedUntil;
+    const limitMs = isOverloaded ? this.limitMs * TARGET_SHARE : this.limitMs;
+    const isLate = this.#helpsToRefuse(cpuMs) && limitMs > 0 && now - arrivedAt > limitMs;
+    this.#lateSince = isLate ? Math.min(this.#lateSince, now) : Infinity;
+    this.isShedding = false;
+    if (!isLate || (!isOverloaded && arrivedAt <= this.#lateSince)) return 'oldest';
+    this.#overloadedUntil = now + this.limitMs;
+    this.isShedding = ++this.#lateBatches % NEWEST_EVERY !== 0;
+    return this.isShedding ? 'oldest' : 'newest';
   }
 
   /** Called for every request that begins, also if it is refused. */
@@ -69,26 +68,32 @@ export class Overload {
     this.#requests = (this.#requests + 1) & MAX_COUNT;
   }
 
+  /** The recent average. An HTTP/2 client that waits for long sends many requests meanwhile. */
+  get requestsPerClient(): number {
+    return this.#requests / Math.max(this.#clients, 1);
+  }
+
   countClients(count: number): void {
     this.#clients += count;
   }
 
-  #isBusyWithRequests(cpuMs: number): boolean {
+  /** Refusing requests shortens the wait only if requests cause it. */
+  #helpsToRefuse(cpuMs: number): boolean {
     if (this.#countedSinceMs === undefined) this.#requests = this.#clients = 0;
     const spentMs = cpuMs - (this.#countedSinceMs ??= cpuMs);
-    const isBusy = 2 * this.#requests >= this.#clients && spentMs <= this.#requests * this.maxRequestMs;
+    const helps = 2 * this.#requests >= this.#clients && spentMs <= this.#requests * this.maxRequestMs;
     if (spentMs > WINDOW_MS) {
       this.#countedSinceMs += spentMs / 2;
       this.#requests >>= 1;
       this.#clients >>= 1;
     }
-    return isBusy;
+    return helps;
   }
 
   /** No client is waiting. */
   reset(): void {
-    this.isShedding = this.isOverloaded = false;
+    this.isShedding = this.#isCongested = false;
     this.#countedSinceMs = undefined;
-    this.#lateSince = Infinity;
+    this.#lateSince = this.waitingSince = Infinity;
   }
 }

@@ -213,6 +213,8 @@ export interface Connection {
   progress?(): SocketProgress | undefined;
   /** Whether bytes have arrived that the transport has not read yet. */
   hasInput?(): boolean;
+  /** Before `secure`: whether the peer's FIN or RST has arrived, even if bytes before it are unread. */
+  hasPeerClosed?(): boolean;
   /** `more` is sent after `bytes`. Together they cost one system call, and one TLS record if they fit. */
   write(bytes: Buffer, more?: Buffer): WriteOutcome;
   /**

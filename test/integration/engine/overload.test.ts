@@ -1,7 +1,11 @@
+import { connect } from 'node:net';
+
 import { expect } from 'chai';
 
 import { CACHE_EFFECTS } from '../../../src/controls/definitions.js';
 import { CONTROL_REGISTRY } from '../../../src/controls/steps.js';
+import { PSEUDONYM } from '../../../src/engine/pipeline/exchange/message/own-fields.js';
+import { CANCEL, RST_STREAM } from '../../../src/engine/protocols/http2/frame.js';
 import { configurationDelta } from '../../../src/engine/runtime/data-plane/configuration-delta.js';
 import { DataPlane } from '../../../src/engine/runtime/data-plane/data-plane.js';
 import { BusNode } from '../../../src/engine/base/threads/message-bus.js';
@@ -12,6 +16,7 @@ import { createLogger } from '../../../src/shared/telemetry/logger.js';
 import { TrafficCounters } from '../../../src/shared/telemetry/traffic-counters.js';
 import { descriptorLimit } from '../../../src/shared/util/process/process-limits.js';
 import { RawClient } from '../../support/engine/raw-client.js';
+import { frameOf, RawPeer, uint32 } from '../../support/engine/raw-http2.js';
 import { ok, RawOrigin } from '../../support/engine/raw-origin.js';
 import { simpleConfiguration } from '../../support/engine/simple-configuration.js';
 import { STREAM_OPTIONS } from '../../support/engine/stream-fixture.js';
@@ -31,6 +36,7 @@ describe('A worker that is behind', function () {
   let counters: TrafficCounters;
   let plane: DataPlane;
   let origin: RawOrigin;
+  let port: number;
   let forwarded: number;
   let onForward: (() => void) | undefined;
 
@@ -48,7 +54,7 @@ describe('A worker that is behind', function () {
         connection.send(ok(head.split(' ')[1]!, 'Content-Type: text/plain\r\n'));
       });
     });
-    const port = await freePort();
+    port = await freePort();
     const transport = transportFactories().epoll(() => undefined);
     // Every request that waits at all is late, or none is.
     Object.assign(transport.overload!, { limitMs: sheds ? 0.001 : 1e9, maxRequestMs: 1e9 });
@@ -129,7 +135,7 @@ describe('A worker that is behind', function () {
     expect((await twoWaves()).map(({ body }) => body)).to.deep.equal(ownPaths(CLIENTS));
   });
 
-  it('leaves out compression only while a round takes too long', async () => {
+  it('skips compression only while clients are waiting', async () => {
     await start(true);
     const isCompressed = async (client: RawClient) =>
       /content-encoding: gzip/i.test((await client.get('/', 'app.test', 'Accept-Encoding: gzip\r\n')).head);
@@ -150,6 +156,47 @@ describe('A worker that is behind', function () {
     const drained = plane.drain(600_000);
     await Promise.all(clients.map((client) => client.closed()));
     await drained;
+  });
+
+  for (const [how, leave] of [
+    ['closed', (client: RawClient) => client.socket.destroy()],
+    ['reset', (client: RawClient) => client.socket.resetAndDestroy()],
+  ] as const)
+    it(`forwards no GET of a waiting client that has ${how} its connection`, async () => {
+      await start(true);
+      for (const client of clients.slice(200))
+        leave(client.send('GET /gone HTTP/1.1\r\nHost: app.test\r\n\r\n'));
+      expect((await wave(0, 200)).map(({ body }) => body)).to.deep.equal(ownPaths(200));
+      await until(() => plane.connections === 200, 10, 60_000);
+      expect(forwarded).to.equal(200);
+    });
+
+  it('forwards no GET that a waiting HTTP/2 client has cancelled', async () => {
+    await start(true);
+    const peer = new RawPeer(connect(port, '127.0.0.1').setNoDelay());
+    peer.greet();
+    peer.send(peer.request(1));
+    await peer.head(1);
+    peer.send(peer.request(3), peer.request(5), frameOf(RST_STREAM, 0, 3, uint32(CANCEL)));
+    await Promise.all([wave(0, CLIENTS), peer.head(5)]);
+    peer.socket.destroy();
+    expect(forwarded).to.equal(CLIENTS + 2);
+  });
+
+  it('forwards the upload of a waiting client that has closed its connection', async () => {
+    await start(true);
+    for (const client of clients.slice(0, 200))
+      client.send('POST / HTTP/1.1\r\nHost: app.test\r\nContent-Length: 1\r\n\r\nx').destroy();
+    await wave(200, CLIENTS);
+    await until(() => forwarded === CLIENTS, 10, 60_000);
+  });
+
+  it('sends its own response to a waiting client that has closed only its sending side', async () => {
+    await start(true);
+    const loop = `CDN-Loop: ${Array(5).fill(PSEUDONYM).join(', ')}\r\n`;
+    const responses = clients.map((client) => client.get('/', 'app.test', loop));
+    for (const client of clients) client.socket.end();
+    expect(new Set((await Promise.all(responses)).map(({ status }) => status))).to.deep.equal(new Set([508]));
   });
 
   it('keeps serving when waiting clients leave', async () => {

@@ -272,11 +272,15 @@ export class HttpExchange implements ExchangeState, InboundExchange {
   }
 
   forward(): void {
-    if (this.closed || this.response.responded) return;
+    if (this.closed || this.response.responded || this.#postpones()) return;
     if (this.quota && this.#refusesOverQuota(this.quota)) return;
     if (this.checks && this.#forwardAfterChecks(this)) return;
     if (this.request.contentLength !== 0 && buffersRequest(this)) fetchAfterBody(this, this.#stages);
     else this.fetch.begin();
+  }
+
+  #postpones(): boolean {
+    return this.#isBeginning && this.body === NO_BODY && this.services.shedder?.postpones(this) === true;
   }
 
   #refusesOverQuota(quota: BackendQuota): boolean {

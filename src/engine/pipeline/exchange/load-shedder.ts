@@ -1,5 +1,7 @@
 import { type Counters, REQUESTS_SHED } from '../../../shared/telemetry/engine-counters.js';
 import type { Overload } from '../../transport/overload.js';
+import { isSafe } from './attempts/retry-rules.js';
+import type { Exchange } from './exchange.js';
 
 /**
  * Each namespace's share of the traffic is measured over at most this many requests. That also bounds the
@@ -7,7 +9,7 @@ import type { Overload } from '../../transport/overload.js';
  */
 const WINDOW_REQUESTS = 4096;
 
-type OverloadState = Pick<Overload, 'isShedding' | 'countRequest' | 'skipsOptionalWork'>;
+type OverloadState = Pick<Overload, 'isShedding' | 'countRequest' | 'isCongested' | 'postponed'>;
 
 /** Chooses the requests that an overloaded worker refuses. */
 export class LoadShedder {
@@ -22,7 +24,20 @@ export class LoadShedder {
   }
 
   get skipsOptionalWork(): boolean {
-    return this.#overload.skipsOptionalWork;
+    return this.#overload.isCongested;
+  }
+
+  /**
+   * Returns true if the request is forwarded only after the rest of its connection's input has been read. That input may
+   * cancel a request that has waited for long.
+   */
+  postpones(exchange: Pick<Exchange, 'request' | 'forward'>): boolean {
+    const { postponed } = this.#overload;
+    if (!postponed || !isSafe(exchange.request.method)) return false;
+    postponed.push(() => {
+      exchange.forward();
+    });
+    return true;
   }
 
   refuses(namespace: string): boolean {

@@ -1,8 +1,10 @@
 import type { Overload } from '../overload.js';
 import { EVENT_WORDS } from './system-calls.js';
 
-/** The clients that are read in one batch. */
+/** The maximum number of clients in one batch. */
 export const CLIENTS_AT_ONCE = 32;
+/** A batch has fewer clients if they are expected to have sent more requests, because each needs a backend connection. */
+const REQUESTS_AT_ONCE = 64;
 
 interface WaitingClient {
   readonly fd: number;
@@ -30,6 +32,10 @@ export class ClientQueue {
 
   get isEmpty(): boolean {
     return this.#first === undefined;
+  }
+
+  get oldestArrival(): number | undefined {
+    return this.#first?.arrivedAt;
   }
 
   /** A socket that is waiting already keeps its place. */
@@ -60,7 +66,8 @@ export class ClientQueue {
     if (!this.#first) return 0;
     const next = this.#overload.planBatch(this.#first.arrivedAt, now, cpuMs);
     let end = 0;
-    while (end < CLIENTS_AT_ONCE) {
+    const size = Math.min(CLIENTS_AT_ONCE, REQUESTS_AT_ONCE / this.#overload.requestsPerClient);
+    while (end < size) {
       const client = next === 'oldest' ? this.#first : this.#last;
       if (!client) break;
       this.#remove(client);

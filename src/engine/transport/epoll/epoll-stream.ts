@@ -96,6 +96,10 @@ export abstract class EpollStream
     return this.#state >= CLOSED;
   }
 
+  hasPeerClosed(): boolean {
+    return this.#hasPeerEnded || (this.#readable & (EPOLLRDHUP | BROKEN)) !== 0;
+  }
+
   /** Takes a descriptor, or the negative errno of the failed attempt to open one. */
   protected attach(fd: number, isConnected: boolean): void {
     this.fd = fd;

@@ -257,18 +257,20 @@ export class Reactor {
   /** Continues the work in progress, and then reads some of the waiting clients. Returns the number of events. */
   #runBehind(polled: number): number {
     this.#wasBehind = true;
-    this.overload.polledAt = performance.now();
-    let handled = this.#queueClients(polled, this.overload.polledAt);
+    const polledAt = performance.now();
+    let handled = this.#queueClients(polled, polledAt);
+    this.overload.waitingSince = this.#clients.oldestArrival ?? polledAt;
     const began = threadCpuMs();
     this.#run(handled);
     let cpuMs = threadCpuMs();
     const until = cpuMs + (cpuMs - began) * CLIENT_SHARE;
     do {
       const count = this.#clients.takeInto(this.#events, performance.now(), cpuMs);
-      this.#run(count, false);
+      this.overload.postponed = this.overload.isCongested ? [] : undefined;
+      // Work in progress that was deferred must not use up the clients' share.
+      this.#run(count, this.#deferred.length);
       handled += count;
     } while (!this.#clients.isEmpty && (cpuMs = threadCpuMs()) < until);
-    this.overload.polledAt = Infinity;
     return handled;
   }
 
@@ -289,7 +291,7 @@ export class Reactor {
     return kept;
   }
 
-  #run(count: number, callsDeferred = true): void {
+  #run(count: number, firstDeferred = 0): void {
     this.#isRunning = true;
     // Under load, waiting for the end of Node's iteration lets more frames share a write.
     const isLight = count < MIN_READERS;
@@ -303,7 +305,8 @@ export class Reactor {
     for (let position = count; position < this.#count; position++)
       this.#late.enterIfDue(this.#events[(position + 1) * EVENT_WORDS - 2] ?? 0);
     this.#count = EVENT_SLOTS;
-    if (callsDeferred && this.#deferred.length > 0) this.#callDeferred();
+    if (this.#deferred.length > firstDeferred) this.#callDeferred(firstDeferred);
+    if (this.overload.postponed) this.#callPostponed(this.overload.postponed);
     if (isLight) endTurn();
     this.batch.uncork();
     this.#isRunning = false;
@@ -333,14 +336,17 @@ export class Reactor {
     return watcher?.serial === this.#events[at + EVENT_WORDS - 1] ? watcher : undefined;
   }
 
-  #callDeferred(): void {
-    const deferred = this.#deferred;
-    this.#deferred = [];
-    for (const watcher of deferred) this.#call(watcher, 0);
+  #callDeferred(first: number): void {
+    for (const watcher of this.#deferred.splice(first)) this.#call(watcher, 0);
+  }
+
+  #callPostponed(tasks: readonly (() => void)[]): void {
+    this.overload.postponed = undefined;
+    for (const onEvents of tasks) this.#call({ onEvents }, 0);
   }
 
   /** An exception must not abort the batch, because the events of the other sockets would not be repeated. */
-  #call(watcher: Watcher, events: number): void {
+  #call(watcher: Pick<Watcher, 'onEvents'>, events: number): void {
     try {
       watcher.onEvents(events);
     } catch (error) {

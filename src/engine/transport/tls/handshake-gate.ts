@@ -15,7 +15,7 @@ const UNTIMED_MS = 0.5;
  */
 export class HandshakeGate {
   readonly #leastMs: number;
-  readonly #overload: Pick<Overload, 'isOverloaded'> | undefined;
+  readonly #overload: Pick<Overload, 'isCongested'> | undefined;
   readonly #now: () => number;
   readonly #waiting: (() => void)[] = [];
   /** The time spent since the last tracked iteration, which is at least the time spent in the current one. */
@@ -24,7 +24,7 @@ export class HandshakeGate {
   constructor(
     transport: Pick<Transport, 'defersHandshakes'>,
     now = (): number => performance.now(),
-    overload?: Pick<Overload, 'isOverloaded'>,
+    overload?: Pick<Overload, 'isCongested'>,
   ) {
     this.#leastMs = transport.defersHandshakes === true ? UNTIMED_MS : 0;
     this.#overload = overload;
@@ -49,11 +49,14 @@ export class HandshakeGate {
   }
 
   #start(connection: Connection, options: ServerTlsOptions, hello: Buffer): void {
+    // A client that has closed its sending side cannot finish the handshake.
+    if (this.#overload?.isCongested === true && connection.hasPeerClosed?.() === true) {
+      connection.destroy();
+      return;
+    }
     const startedAt = this.#now();
     connection.secure(options, hello);
-    // Clients of an overloaded worker time out and reconnect, and their handshakes would displace all requests.
-    const leastMs = this.#overload?.isOverloaded === true ? TURN_MS : this.#leastMs;
-    this.#spentMs += Math.max(this.#now() - startedAt, leastMs);
+    this.#spentMs += Math.max(this.#now() - startedAt, this.#leastMs);
     // Iterations are tracked only once the time budget is used up.
     if (this.#spentMs >= TURN_MS) setImmediate(this.#nextTurn);
   }

@@ -73,6 +73,23 @@ describe('Overload', () => {
     expect(outcomes.some(({ arrivedAt, isRefused }) => arrivedAt > 10_500 && isRefused)).to.equal(false);
   });
 
+  it('keeps refusing after the queue was empty for a moment, but not after a pause as long as the limit', () => {
+    const refusesAfter = (pauseS: number) =>
+      simulate(1000, [...steady(20_000, 0, 6), ...Array<number>(8000).fill(6000 + 1000 * pauseS)])
+        .slice(-8000)
+        .some(({ isRefused }) => isRefused);
+    expect([refusesAfter(0.5), refusesAfter(1.5)]).to.deep.equal([true, false]);
+  });
+
+  it('is congested from a tenth of the limit until no client waits', () => {
+    const overload = Object.assign(new Overload(), { limitMs: 1e6 });
+    const isCongestedAfter = (waitedMs: number) =>
+      Object.assign(overload, { waitingSince: performance.now() - waitedMs }).isCongested;
+    expect([0, 101_000, 0].map(isCongestedAfter)).to.deep.equal([false, true, true]);
+    overload.reset();
+    expect([overload.isCongested, isCongestedAfter(0)]).to.deep.equal([false, false]);
+  });
+
   it('serves new requests promptly even when it cannot refuse the others fast enough', () => {
     const outcomes = simulate(100, steady(100_000, 0, 2)).filter(({ arrivedAt }) => arrivedAt > 1000);
     expect(outcomes.filter(({ isRefused, waitedMs }) => !isRefused && waitedMs < 20).length).to.be.above(
@@ -88,6 +105,15 @@ describe('ClientQueue', () => {
       [0, EVENT_WORDS - 2, EVENT_WORDS - 1].map((word) => events[at * EVENT_WORDS + word]),
     );
   };
+
+  it('takes fewer clients at once when each has sent many requests', () => {
+    const overload = new Overload();
+    const queue = new ClientQueue(overload);
+    for (let fd = 0; fd < 100; fd++) queue.add(fd, 1, 1, 0);
+    expect(take(queue)).to.have.length(CLIENTS_AT_ONCE);
+    for (let request = 0; request < 16 * CLIENTS_AT_ONCE; request++) overload.countRequest();
+    expect(take(queue)).to.have.length(4);
+  });
 
   it('joins the events of a socket, and drops those of an earlier socket with its descriptor', () => {
     const queue = new ClientQueue(new Overload());
@@ -112,7 +138,7 @@ describe('LoadShedder', () => {
   function refusedOf(namespaceOf: (request: number) => string) {
     const counters = new Float64Array(COUNTERS_LENGTH);
     const shedder = new LoadShedder(
-      { isShedding: true, skipsOptionalWork: false, countRequest: () => undefined },
+      { isShedding: true, isCongested: true, postponed: undefined, countRequest: () => undefined },
       counters,
     );
     const refused = Array.from({ length: 20_000 }, (_, at) => namespaceOf(at)).filter((name) =>

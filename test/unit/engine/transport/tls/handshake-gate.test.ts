@@ -67,14 +67,20 @@ describe('HandshakeGate', () => {
       }
     });
 
-  it('starts one in a turn while the worker is overloaded', async () => {
-    const gate = new HandshakeGate({}, ticking(1 / 16), { isOverloaded: true });
+  it('skips the handshake of a client that has left, only while the worker is congested', () => {
     const log: string[] = [];
-    for (let index = 0; index < 3; index++) gate.secure(fake(log, index), options, Buffer.alloc(1));
-    for (const turns of [1, 2, 3]) {
-      expect(log.filter((line) => line.startsWith('secure'))).to.have.length(turns);
-      await nextTurn();
+    for (const [index, isCongested, hasLeft] of [
+      [0, true, true],
+      [1, true, false],
+      [2, false, true],
+    ] as const) {
+      const connection = Object.assign(fake(log, index), {
+        hasPeerClosed: () => hasLeft,
+        destroy: () => log.push(`destroy ${index}`),
+      });
+      new HandshakeGate({}, ticking(1), { isCongested }).secure(connection, options, Buffer.alloc(1));
     }
+    expect(log).to.deep.equal(['destroy 0', 'secure 1 0', 'secure 2 0']);
   });
 
   it('lets real handshakes through, and forgets connections that went meanwhile', async () => {
