@@ -23,7 +23,7 @@ import { table } from './markdown-table.js';
 import { liveKeys, optionRows } from './option-rows.js';
 import { policyReference } from './policy-reference.js';
 import { CACHE_SECTIONS, TRAFFIC_SECTIONS } from './policy-sections.js';
-import { meaningOf } from './repeated-options.js';
+import { optionCells } from './repeated-options.js';
 import { SETTINGS_HEAD, settingsRows } from './settings-table.js';
 
 interface Boundary {
@@ -51,9 +51,9 @@ export const GENERATED_TABLES: Readonly<Record<string, Readonly<Record<string, (
     options: () =>
       sections(
         ['Key', 'Default', 'Meaning'],
-        optionRows(Type.Object(inOrder(OptionsSchema['properties'] as TProperties, MOST_USED_SECTIONS))).map(
-          (row) => [`\`${row.key}\``, row.default, linkedFromDocs(meaningOf(row))],
-        ),
+        optionCells(
+          optionRows(Type.Object(inOrder(OptionsSchema['properties'] as TProperties, MOST_USED_SECTIONS))),
+        ).map((cells) => cells.map(linkedFromDocs)),
       ),
     'class parameters': () => linkedFromDocs(classParameters()),
   },

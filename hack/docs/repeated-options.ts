@@ -10,6 +10,7 @@ import { TRAFFIC_SECTIONS } from './policy-sections.js';
 /** By group of keys: the field of a traffic policy that it mirrors, and the keys that mean the same in both. */
 const AS_IN_POLICY: Readonly<Record<string, readonly [field: string, keys: string]>> = {
   'ip_acls.<name>': ['ipACL', 'allow deny match default source status'],
+  'rate_limiters.<name>': ['rateLimits[]', 'count except_addresses status'],
   'wafs.<name>': [
     'waf',
     `mode core_rule_set paranoia_level threshold allowed_methods allowed_content_types additional_content_types
@@ -39,17 +40,29 @@ const AS_IN_POLICY: Readonly<Record<string, readonly [field: string, keys: strin
 const POLICY: TSchema = TricksterTrafficPolicySchema.properties.spec;
 const POLICY_FIELDS = new Map(fieldRows(POLICY).map((row) => [row.path.toLowerCase(), row]));
 
-/** The meaning of the key, or a link to the key or policy field that has the same one. */
-export function meaningOf({ key, default: value, meaning }: OptionRow): string {
+/** Returns the cells of the table. The keys of a group that are described elsewhere share one row. */
+export function optionCells(rows: readonly OptionRow[]): readonly (readonly string[])[] {
+  const described = rows.map((row) => ({ ...row, link: linkOf(row) }));
+  return [...Map.groupBy(described, ({ key, link }) => link ?? key).values()].map((members) => {
+    const keys = members.map(({ key }) => `\`${key}\``).join(', ');
+    const [first] = members;
+    return first?.link === undefined
+      ? [keys, first?.default ?? '', first?.meaning ?? '']
+      : [keys, '', `The meanings and defaults are those of ${first.link}.`];
+  });
+}
+
+/** Returns a link to the section or policy field that describes the key, if there is one. */
+function linkOf({ key, default: value }: OptionRow): string | undefined {
   const group = key.slice(0, key.lastIndexOf('.'));
   const name = key.slice(group.length + 1);
-  if (group === 'healthchecks.<name>') return `See [\`healthcheck.${name}\`](#healthcheck).`;
+  if (group === 'healthchecks.<name>') return '[`healthcheck`](#healthcheck)';
 
   const [parent = '', list = ''] = AS_IN_POLICY[group] ?? [];
-  if (!list.split(/\s+/).includes(name)) return meaning;
+  if (!list.split(/\s+/).includes(name)) return undefined;
   const field = POLICY_FIELDS.get(`${parent}.${name.replace(/_bytes$|_/g, '')}`.toLowerCase());
   if (!field || !(value.match(/[\w./-]+/g) ?? []).every((word) => field.meaning.includes(word)))
     throw new Error(`${key} has no field with the same default under ${parent} of the traffic policy`);
-  const anchor = sectionOf(field.path, TRAFFIC_SECTIONS).replace('.', '').toLowerCase();
-  return `See [\`${field.path}\`](traffic-policy.md#${anchor}).`;
+  const section = sectionOf(field.path, TRAFFIC_SECTIONS);
+  return `a policy's [\`${section}\`](traffic-policy.md#${section.replace('.', '').toLowerCase()})`;
 }
