@@ -5,6 +5,7 @@
  * (no clock, no network), never throws on bad input, and does not depend on the proxy: a node says what is
  * wrong with an object, never how it is served. Unchanged nodes are the same objects as in the previous pass.
  */
+import { addCount } from '../../shared/util/collections/collections.js';
 import { changedKeys, listDifference } from '../../shared/util/collections/differences.js';
 import { updateSortedArray } from '../../shared/util/collections/update-sorted.js';
 import { perObject } from '../../shared/util/lazy.js';
@@ -291,9 +292,8 @@ function resolveEach(
 const countAccepted = perObject(
   (listenerSets: readonly ResolvedListenerSet[]): ReadonlyMap<string, number> => {
     const counts = new Map<string, number>();
-    for (const { node, accepted } of listenerSets) {
-      if (accepted.status === 'True') counts.set(node.gateway, (counts.get(node.gateway) ?? 0) + 1);
-    }
+    for (const { node, accepted } of listenerSets)
+      if (accepted.status === 'True') addCount(counts, node.gateway, 1);
     return counts;
   },
 );

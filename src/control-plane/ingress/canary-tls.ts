@@ -89,7 +89,7 @@ export function pathsOf({ hosts }: Member): Member['hosts'][number]['paths'] {
   return hosts.flatMap(({ paths }) => paths);
 }
 
-function namespaceOf({ ingress }: Member): string {
+export function namespaceOf({ ingress }: Member): string {
   return ingress.metadata.namespace;
 }
 

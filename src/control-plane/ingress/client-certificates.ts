@@ -1,4 +1,4 @@
-import { compareAge, createdAtOf } from '../graph/conflicts/precedence.js';
+import { compareObjectAge } from '../graph/conflicts/precedence.js';
 import { closedWhereUnguarded } from './annotations/ingress-features.js';
 import type { CertificateGuard, ServedIngress } from './served-ingress.js';
 
@@ -9,7 +9,7 @@ import type { CertificateGuard, ServedIngress } from './served-ingress.js';
 export function withClientCertificates<T extends ServedIngress>(members: readonly T[]): readonly T[] {
   const requesters = members.filter(({ features }) => features.clientCertificate);
   if (requesters.length === 0) return members;
-  const ordered = [...requesters].sort((a, b) => compareAge(agedOf(a), agedOf(b)));
+  const ordered = [...requesters].sort((a, b) => compareObjectAge(a.ingress, b.ingress));
   const requiringByHost = Map.groupBy(
     ordered.flatMap((member) => hostKeysOf(member).map((key) => ({ key, member }))),
     ({ key }) => key,
@@ -83,9 +83,4 @@ function withProblem<T extends ServedIngress>(
     ...member,
     features: closedWhereUnguarded({ ...features, problems: [...(features.problems ?? []), problem] }),
   };
-}
-
-function agedOf({ ingress }: ServedIngress) {
-  const { namespace, name } = ingress.metadata;
-  return { id: `${namespace}/${name}`, createdAt: createdAtOf(ingress) };
 }

@@ -1,5 +1,5 @@
 import type { ProblemRecord } from '../../shared/causes/problem-message.js';
-import { parseNamespacedName } from '../../shared/formats/object-keys.js';
+import { type NamespacedName, parseNamespacedName } from '../../shared/formats/object-keys.js';
 import { collect } from '../../shared/util/collections/collections.js';
 import type { Secret } from '../apis/core/secret.js';
 import { impliedName, isImplied, shownName } from '../apis/ingress/implied-names.js';
@@ -10,13 +10,7 @@ import type { Secrets } from './tracked-objects.js';
  * Policies refer to Secrets of their own namespace. An Ingress that may use a Secret of another namespace gets a copy of
  * it under this name. The copy exists only in the snapshot.
  */
-export function copiedSecretName({
-  namespace,
-  name,
-}: {
-  readonly namespace: string;
-  readonly name: string;
-}): string {
+export function copiedSecretName({ namespace, name }: NamespacedName): string {
   return impliedName(`${namespace}:${name}`);
 }
 

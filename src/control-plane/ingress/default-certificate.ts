@@ -7,6 +7,7 @@ import { GATEWAY_GROUP } from '../apis/groups.js';
 import { GATEWAY_NAMESPACE, impliedName } from '../apis/ingress/implied-names.js';
 import type { Ingress } from '../apis/ingress/index.js';
 import type { SecretBytes } from '../../shared/util/secret-bytes.js';
+import { impliedGrant } from './implied-objects.js';
 
 /** The certificate for hosts without one of their own: a Secret (`namespace/name`), or the content of a file. */
 export type DefaultCertificate =
@@ -79,13 +80,10 @@ export function grantForDefault(
     tls?.certificateRefs?.some((ref) => ref.namespace === namespace && ref.name === name),
   );
   if (!isUsed || namespace === metadata.namespace) return undefined;
-  return {
-    apiVersion: `${GATEWAY_GROUP}/v1`,
-    kind: 'ReferenceGrant',
-    metadata: { namespace, name: impliedName(`${metadata.namespace}:${name}`) },
-    spec: {
-      from: [{ group: GATEWAY_GROUP, kind: 'ListenerSet', namespace: metadata.namespace }],
-      to: [{ group: '', kind: 'Secret', name }],
-    },
-  };
+  const from = { group: GATEWAY_GROUP, kind: 'ListenerSet', namespace: metadata.namespace };
+  return impliedGrant(impliedName(`${metadata.namespace}:${name}`), from, {
+    kind: 'Secret',
+    namespace,
+    name,
+  });
 }

@@ -18,7 +18,6 @@ import type { Secret } from '../apis/core/secret.js';
 import type { Service } from '../apis/core/service.js';
 import { type ForeignPolicy, isBackendConfig } from '../apis/foreign-policy.js';
 import type { ReferenceGrant } from '../apis/gateway/reference-grant.js';
-import { GATEWAY_GROUP } from '../apis/groups.js';
 import { impliedName } from '../apis/ingress/implied-names.js';
 import { keyOf } from '../apis/meta.js';
 import { GenerationCache, sameItems, StableValues } from '../graph/memory/memo.js';
@@ -40,7 +39,7 @@ import { ignoredSettingEvents } from './ignored-settings.js';
 import { impliedBackendTls } from './implied-backend-tls.js';
 import { withClientValidation, authoritiesOf, authorityGrants } from './implied-client-certificates.js';
 import { impliedClass, impliedGateway } from './implied-listeners.js';
-import { type ImpliedObject, ImpliedObjects } from './implied-objects.js';
+import { impliedGrant, type ImpliedObject, ImpliedObjects } from './implied-objects.js';
 import { impliedPassthrough } from './implied-passthrough.js';
 import { impliedBodyLimit, impliedHeaders } from './implied-policies.js';
 import { type CertificateNames, NamespaceExpander, type ExpandedNamespace } from './namespace-expander.js';
@@ -185,9 +184,7 @@ export class IngressExpander {
       ...copiedSecrets(ingresses, secrets),
       ...ingresses.flatMap(serviceGrants),
       ...impliedBackendTls(ingresses, ofBackendTls),
-      ...ingresses
-        .flatMap((one) => impliedPassthrough(one, settings.httpsPort, services))
-        .flatMap(({ listenerSet, route }) => [listenerSet, route]),
+      ...ingresses.flatMap((one) => impliedPassthrough(one, settings.httpsPort, services)),
     ];
     const implied = this.#imply(ingresses, shared, { services, secrets, configMaps });
     const outsideNginx = ingresses.flatMap((one) => (one.wasServedByNginx ? [] : one.ingress));
@@ -303,18 +300,12 @@ function serviceGrants({ ingress: { metadata }, features }: ServedIngress): read
     if (key === undefined) return [];
     const { namespace, name } = parseNamespacedName(key);
     if (namespace === metadata.namespace) return [];
-    return [
-      {
-        apiVersion: `${GATEWAY_GROUP}/v1`,
-        kind: 'ReferenceGrant',
-        metadata: { namespace, name: impliedName(`${metadata.namespace}:service:${name}`) },
-        spec: {
-          from: [
-            { group: 'trickstercache.org', kind: 'TricksterTrafficPolicy', namespace: metadata.namespace },
-          ],
-          to: [{ group: '', kind: 'Service', name }],
-        },
-      },
-    ];
+    const from = {
+      group: 'trickstercache.org',
+      kind: 'TricksterTrafficPolicy',
+      namespace: metadata.namespace,
+    };
+    const grantName = impliedName(`${metadata.namespace}:service:${name}`);
+    return [impliedGrant(grantName, from, { kind: 'Service', namespace, name })];
   });
 }

@@ -1,5 +1,6 @@
 /** The rules that send the clients of an Ingress from HTTP to HTTPS. */
 import { isBelowPath } from '../../shared/formats/http/paths.js';
+import type { HttpHeaderMatch } from '../apis/gateway/http-route.js';
 import type { HttpRouteFilter, HttpRouteRule } from '../apis/gateway/index.js';
 import type { WithLocation } from '../apis/ingress/implied-names.js';
 import type { HttpsRedirect, IngressFeatures } from './annotations/ingress-features.js';
@@ -47,7 +48,10 @@ export function redirectsOverTls(
  * reported its scheme.
  */
 function forScheme(value: 'http' | 'https', rule: HttpRouteRule): HttpRouteRule {
-  const header = { type: 'Exact', name: 'X-Forwarded-Proto', value } as const;
+  return withHeaderMatch(rule, { type: 'Exact', name: 'X-Forwarded-Proto', value });
+}
+
+export function withHeaderMatch(rule: HttpRouteRule, header: HttpHeaderMatch): HttpRouteRule {
   return {
     ...rule,
     matches: rule.matches.map((match) => ({ ...match, headers: [...(match.headers ?? []), header] })),

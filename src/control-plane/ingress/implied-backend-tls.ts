@@ -6,17 +6,14 @@ import { routeNameOf } from '../apis/ingress/implied-names.js';
 import type { Ingress, IngressBackend } from '../apis/ingress/index.js';
 import { parseIp } from '../../shared/formats/network/ip-range.js';
 import { CLIENT_CERTIFICATE, UNVERIFIED } from '../graph/policies/backend-tls-options.js';
-import type { BackendTlsFeatures, IngressFeatures } from './annotations/ingress-features.js';
+import type { BackendTlsFeatures } from './annotations/ingress-features.js';
+import type { ServedIngress } from './served-ingress.js';
 import type { Services } from './tracked-objects.js';
 import { servicePortOf } from './backend-reference.js';
 import { type CanaryTlsInputs, inheritingCanaries } from './canary-tls.js';
-import type { Canary, IngressHost } from './ingress-hosts.js';
+import type { Canary } from './ingress-hosts.js';
 
-interface TlsUser {
-  readonly ingress: Ingress;
-  readonly features: IngressFeatures;
-  readonly hosts: readonly IngressHost[];
-}
+type TlsUser = Pick<ServedIngress, 'ingress' | 'features' | 'hosts'>;
 
 type Target = BackendTlsPolicy['spec']['targetRefs'][number];
 
@@ -80,7 +77,7 @@ export function* impliedBackendTls(
     const index = counts.get(user) ?? 0;
     counts.set(user, index + 1);
     const service = cluster.Service.get(`${ingress.metadata.namespace}/${target.name}`);
-    yield toPolicy(ingress, { target, index, tls: withExternalName(features.backendTls, service) });
+    yield toPolicy(ingress, target, index, withExternalName(features.backendTls, service));
   }
 }
 
@@ -111,11 +108,9 @@ function toTarget({ service }: IngressBackend, namespace: string, services: Serv
 
 function toPolicy(
   { metadata }: Ingress,
-  {
-    target,
-    index,
-    tls,
-  }: { readonly target: Target; readonly index: number; readonly tls: BackendTlsFeatures },
+  target: Target,
+  index: number,
+  tls: BackendTlsFeatures,
 ): BackendTlsPolicy {
   const { isVerified, serverName, secret } = tls;
   const options = {

@@ -3,6 +3,7 @@ import type { Gateway, ReferenceGrant } from '../apis/gateway/index.js';
 import { GATEWAY_GROUP } from '../apis/groups.js';
 import { GATEWAY_NAMESPACE, impliedName } from '../apis/ingress/implied-names.js';
 import type { TricksterTrafficPolicy } from '../apis/policy/traffic/trickster-traffic-policy.js';
+import { impliedGrant } from './implied-objects.js';
 import { POLICY_API_VERSION, targetOf } from './implied-policies.js';
 import type { ServedIngress } from './served-ingress.js';
 
@@ -56,13 +57,8 @@ export function authorityGrants(
   { metadata }: Gateway,
   authorities: readonly NamespacedName[],
 ): readonly ReferenceGrant[] {
-  return authorities.map(({ namespace, name }) => ({
-    apiVersion: `${GATEWAY_GROUP}/v1`,
-    kind: 'ReferenceGrant',
-    metadata: { namespace, name: `${impliedName(metadata.name)}:${name}` },
-    spec: {
-      from: [{ group: GATEWAY_GROUP, kind: 'Gateway', namespace: GATEWAY_NAMESPACE }],
-      to: [{ group: '', kind: 'Secret', name }],
-    },
-  }));
+  const from = { group: GATEWAY_GROUP, kind: 'Gateway', namespace: GATEWAY_NAMESPACE };
+  return authorities.map((secret) =>
+    impliedGrant(`${impliedName(metadata.name)}:${secret.name}`, from, { kind: 'Secret', ...secret }),
+  );
 }

@@ -1,7 +1,6 @@
 import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import type { Gateway, GatewayClass, Listener, ListenerSet } from '../apis/gateway/index.js';
 import { GATEWAY_GROUP } from '../apis/groups.js';
-import type { Ingress } from '../apis/ingress/index.js';
 import type { TlsOptions } from '../graph/references/tls-options.js';
 import { GATEWAY_NAMESPACE, impliedName } from '../apis/ingress/implied-names.js';
 import { isSolverHost } from './ingress-hosts.js';
@@ -190,27 +189,18 @@ export function tlsOptionsOf(ingresses: readonly ServedIngress[]): ReadonlyMap<s
 }
 
 /**
- * The HTTPS listeners of one namespace. They are in that namespace because the certificates are.
+ * Builds the HTTPS listeners of one namespace from its oldest Ingress. They are in that namespace because the
+ * certificates are.
  *
  * @example
  * // in:  the class nginx in shop, with the certificates { a.test: [tls] }
  * // out: ListenerSet shop/ingress:nginx with the listener a.test, which terminates TLS with the Secret tls
  */
 export function impliedListenerSet(
-  {
-    namespace,
-    className,
-    certificates,
-    options,
-    httpsPort,
-  }: {
-    readonly namespace: string;
-    readonly className: string;
-    readonly certificates: CertificatesByHost;
-    readonly options: ReadonlyMap<string, TlsOptions>;
-    readonly httpsPort: number;
-  },
-  oldest: Ingress,
+  { ingress, className }: ServedIngress,
+  certificates: CertificatesByHost,
+  options: ReadonlyMap<string, TlsOptions>,
+  httpsPort: number,
 ): ListenerSet {
   // A host with options needs its own listener, even under a wildcard certificate.
   const special = [...options.keys()].filter((host) => hasCertificate(host, certificates));
@@ -219,9 +209,9 @@ export function impliedListenerSet(
   return {
     apiVersion: API_VERSION,
     kind: 'ListenerSet',
-    metadata: { ...oldest.metadata, namespace, name: impliedName(className) },
+    metadata: { ...ingress.metadata, name: impliedName(className) },
     spec: {
-      parentRef: { group: GATEWAY_GROUP, kind: 'Gateway', namespace: GATEWAY_NAMESPACE, name: className },
+      parentRef: gatewayRefOf(className),
       listeners: [...new Set([...certificates.keys(), ...special])].sort().map((hostname): Listener => ({
         name: listenerNameOf(hostname),
         ...(hostname !== '' && { hostname }),
@@ -241,4 +231,8 @@ export function impliedListenerSet(
 function toSecretRef(secret: string) {
   const { namespace, name } = parseNamespacedName(secret);
   return { group: '', kind: 'Secret', name, ...(namespace !== '' && { namespace }) };
+}
+
+export function gatewayRefOf(className: string) {
+  return { group: GATEWAY_GROUP, kind: 'Gateway', namespace: GATEWAY_NAMESPACE, name: className };
 }

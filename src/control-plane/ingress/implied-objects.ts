@@ -1,10 +1,14 @@
+import type { NamespacedName } from '../../shared/formats/object-keys.js';
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
+import type { ReferenceGrant } from '../apis/gateway/reference-grant.js';
+import { GATEWAY_GROUP } from '../apis/groups.js';
 import { keyOf } from '../apis/meta.js';
 import type { ObjectsByKind } from '../apis/objects.js';
 import { listDifference } from '../../shared/util/collections/differences.js';
 import { JoinedMaps } from '../../shared/util/collections/joined-maps.js';
 import { updateMap } from '../../shared/util/collections/versioned-map.js';
 import type { List } from '../../shared/util/collections/list.js';
+import type { Referrer } from '../graph/references/reference-grant.js';
 
 /** An object that is derived from Ingresses. */
 export type ImpliedObject = ObjectsByKind[
@@ -52,4 +56,18 @@ export class ImpliedObjects {
     );
     return { ...cluster, ...Object.fromEntries(maps) };
   }
+}
+
+/** Builds a ReferenceGrant, in the namespace of a core object, that lets `from` refer to that object. */
+export function impliedGrant(
+  name: string,
+  from: Referrer,
+  to: NamespacedName & { readonly kind: string },
+): ReferenceGrant {
+  return {
+    apiVersion: `${GATEWAY_GROUP}/v1`,
+    kind: 'ReferenceGrant',
+    metadata: { namespace: to.namespace, name },
+    spec: { from: [from], to: [{ group: '', kind: to.kind, name: to.name }] },
+  };
 }

@@ -1,14 +1,10 @@
 import type { ListenerSet, TlsRoute } from '../apis/gateway/index.js';
 import { GATEWAY_GROUP } from '../apis/groups.js';
-import { GATEWAY_NAMESPACE, routeNameOf } from '../apis/ingress/implied-names.js';
+import { routeNameOf } from '../apis/ingress/implied-names.js';
 import { toBackendRef } from './backend-reference.js';
+import { gatewayRefOf } from './implied-listeners.js';
 import type { ServedIngress } from './served-ingress.js';
 import type { Services } from './tracked-objects.js';
-
-interface Passthrough {
-  readonly listenerSet: ListenerSet;
-  readonly route: TlsRoute;
-}
 
 /**
  * Passes the TLS connections of each host through to the backend of `/`, or else of the first path.
@@ -21,7 +17,7 @@ export function impliedPassthrough(
   { ingress, className, hosts, features }: ServedIngress,
   httpsPort: number,
   services: Services,
-): readonly Passthrough[] {
+): readonly (ListenerSet | TlsRoute)[] {
   const { metadata } = ingress;
   const serviceOf = (name: string) => services.get(`${metadata.namespace}/${name}`);
   return (features.passesTls === true ? hosts : []).flatMap(({ host, paths }, index) => {
@@ -31,36 +27,29 @@ export function impliedPassthrough(
     const common = { apiVersion: `${GATEWAY_GROUP}/v1`, metadata: { ...metadata, name } };
     return [
       {
-        listenerSet: {
-          ...common,
-          kind: 'ListenerSet',
-          spec: {
-            parentRef: {
-              group: GATEWAY_GROUP,
-              kind: 'Gateway',
-              namespace: GATEWAY_NAMESPACE,
-              name: className,
+        ...common,
+        kind: 'ListenerSet',
+        spec: {
+          parentRef: gatewayRefOf(className),
+          listeners: [
+            {
+              name: 'tls',
+              hostname: host,
+              port: httpsPort,
+              protocol: 'TLS',
+              tls: { mode: 'Passthrough' },
+              allowedRoutes: { namespaces: { from: 'Same' } },
             },
-            listeners: [
-              {
-                name: 'tls',
-                hostname: host,
-                port: httpsPort,
-                protocol: 'TLS',
-                tls: { mode: 'Passthrough' },
-                allowedRoutes: { namespaces: { from: 'Same' } },
-              },
-            ],
-          },
+          ],
         },
-        route: {
-          ...common,
-          kind: 'TLSRoute',
-          spec: {
-            parentRefs: [{ group: GATEWAY_GROUP, kind: 'ListenerSet', name }],
-            hostnames: [host],
-            rules: [{ backendRefs: [toBackendRef(backend, serviceOf)] }],
-          },
+      },
+      {
+        ...common,
+        kind: 'TLSRoute',
+        spec: {
+          parentRefs: [{ group: GATEWAY_GROUP, kind: 'ListenerSet', name }],
+          hostnames: [host],
+          rules: [{ backendRefs: [toBackendRef(backend, serviceOf)] }],
         },
       },
     ];

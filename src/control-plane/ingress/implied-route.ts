@@ -5,7 +5,6 @@ import type { HttpBackendRef, HttpRoute, HttpRouteFilter, HttpRouteRule } from '
 import type { ParentRef } from '../apis/gateway/references.js';
 import { GATEWAY_GROUP, TRICKSTER_GROUP } from '../apis/groups.js';
 import {
-  GATEWAY_NAMESPACE,
   impliedName,
   routeNameOf,
   type WithLocation,
@@ -18,12 +17,12 @@ import type { CanaryFeatures, HttpsRedirect, IngressFeatures } from './annotatio
 import { joinFilters } from './annotations/join-filters.js';
 import { toBackendRef, upstreamNameOf } from './backend-reference.js';
 import { hasSessions } from './canaries.js';
-import { listenerNameOf } from './implied-listeners.js';
+import { gatewayRefOf, listenerNameOf } from './implied-listeners.js';
 import { type Canary, type IngressHost, wildcardKindsOf } from './ingress-hosts.js';
 import { rewriteOf, redirectedPathOf, toPathMatch } from './path-match.js';
 import type { PathContext } from './path-match.js';
 import { withoutQuery } from './annotations/nginx/redirects.js';
-import { isRedirecting, redirectedRules, redirectsOverTls } from './https-redirects.js';
+import { isRedirecting, redirectedRules, redirectsOverTls, withHeaderMatch } from './https-redirects.js';
 import type { WithAffinityCookie, WithAnyAppProtocol } from '../apis/ingress/implied-names.js';
 
 export interface RouteParts {
@@ -79,11 +78,11 @@ interface RouteAttachment {
  */
 export function impliedRoutes(parts: RouteParts): readonly HttpRoute[] {
   const { className, features, isSecure, listeners } = parts;
-  const plain = { group: GATEWAY_GROUP, kind: 'Gateway', namespace: GATEWAY_NAMESPACE, name: className };
+  const plain = gatewayRefOf(className);
   const { httpsRedirect } = features;
   const rules = rulesOf(parts);
   const set = { group: GATEWAY_GROUP, kind: 'ListenerSet', name: impliedName(className) };
-  if (!isSecure) return routesWithoutCertificate(parts, { rules, plain, set });
+  if (!isSecure) return routesWithoutCertificate(parts, rules, plain, set);
   const secure = listeners?.map((sectionName) => ({ ...set, sectionName })) ?? [set];
   const overTls = rules.map((rule) => withStrictTransport(rule, features.strictTransport));
   if (!httpsRedirect || (parts.staysPlain && !httpsRedirect.always)) {
@@ -128,11 +127,9 @@ function covers(name: string, host: string): boolean {
 /** The routes of a host that `spec.tls` omits. It is also served over HTTPS if it has an implicit certificate. */
 function routesWithoutCertificate(
   parts: RouteParts,
-  {
-    rules,
-    plain,
-    set,
-  }: { readonly rules: readonly HttpRouteRule[]; readonly plain: ParentRef; readonly set: ParentRef },
+  rules: readonly HttpRouteRule[],
+  plain: ParentRef,
+  set: ParentRef,
 ): readonly HttpRoute[] {
   const { features, hasImplicitTls, host } = parts;
   const { httpsRedirect, strictTransport } = features;
@@ -349,9 +346,8 @@ function withCanary(
   return {
     rule: isListed ? { ...rule, ...canaryLocation, backendRefs: shared } : rule,
     chosen: choicesOf(canary).map(({ header, isCanary }) => ({
-      ...rule,
+      ...withHeaderMatch(rule, header),
       ...(isCanary && canaryLocation),
-      matches: rule.matches.map((match) => ({ ...match, headers: [...(match.headers ?? []), header] })),
       backendRefs: isCanary ? [backend] : main,
     })),
   };
@@ -392,8 +388,5 @@ function forOneLabel(
   if (!host.startsWith('*.') || (standsFor !== undefined && pattern === undefined)) return rules;
   const name = pattern === undefined ? `[^.]+${host.slice(1).replaceAll('.', '\\.')}` : `(?i:${pattern})`;
   const header = { type: 'RegularExpression', name: 'Host', value: `${name}(:[0-9]+)?` } as const;
-  return rules.map((rule) => ({
-    ...rule,
-    matches: rule.matches.map((match) => ({ ...match, headers: [...(match.headers ?? []), header] })),
-  }));
+  return rules.map((rule) => withHeaderMatch(rule, header));
 }

@@ -17,7 +17,7 @@ import type { Ingress } from '../apis/ingress/index.js';
 import { objectRefOf } from '../apis/object-ref.js';
 import { type PlannedEvent, warning } from '../planning/events.js';
 import { inOrder } from '../planning/event-set.js';
-import { collect } from '../../shared/util/collections/collections.js';
+import { appendTo, collect } from '../../shared/util/collections/collections.js';
 import type { AnnotationProblem } from './annotations/annotation-reader.js';
 import { NO_DEFAULT } from './default-certificate.js';
 import { EVERY_HOST, certificatesOf, hasCertificate } from './implied-listeners.js';
@@ -136,17 +136,13 @@ function describe({ annotation, configMap, message, isGuard, isAbsent }: Annotat
 
 /** Ingresses by the hosts for which they have certificates. An entry without hosts counts for every host. */
 function certifiedIngresses(served: readonly ServedIngress[]): ReadonlyMap<string, readonly Ingress[]> {
-  const locations = served.flatMap(({ ingress }) => {
+  const certified = new Map<string, Ingress[]>();
+  for (const { ingress } of served) {
     const { metadata, spec } = ingress;
     const hosts = (spec.tls ?? []).flatMap(({ hosts: listed = [] }) => (listed.length > 0 ? listed : [ANY]));
-    return [...new Set(hosts)].map((host) => ({ key: `${metadata.namespace} ${host}`, ingress }));
-  });
-  return new Map(
-    [...Map.groupBy(locations, ({ key }) => key)].map(([key, some]) => [
-      key,
-      some.map(({ ingress }) => ingress),
-    ]),
-  );
+    for (const host of new Set(hosts)) appendTo(certified, `${metadata.namespace} ${host}`, ingress);
+  }
+  return certified;
 }
 
 const ANY = '';

@@ -1,6 +1,6 @@
 import type { Secret, Service } from '../apis/core/index.js';
 import type { HttpRoute, ListenerSet } from '../apis/gateway/index.js';
-import { compareAge, createdAtOf } from '../graph/conflicts/precedence.js';
+import { compareObjectAge } from '../graph/conflicts/precedence.js';
 import { type Lookup, type Recorded, renew, viewOf, type Views } from '../graph/memory/lookup.js';
 import { Memo } from '../graph/memory/memo.js';
 import type { ClaimedIngress } from './claimed-ingresses.js';
@@ -48,7 +48,7 @@ export class NamespaceExpander {
   }
 
   #expand(members: readonly ClaimedIngress[], lookup: Lookup<Environment>): ExpandedNamespace {
-    const ordered = [...members].sort((a, b) => compareAge(agedOf(a), agedOf(b)));
+    const ordered = [...members].sort((a, b) => compareObjectAge(a.ingress, b.ingress));
     const [oldest] = ordered;
     if (!oldest) return { policies: [], routes: [] };
     const { httpsPort, isBehindProxy = false, namesLocations = false } = this.#settings;
@@ -71,14 +71,8 @@ export class NamespaceExpander {
     this.#policies.endGeneration();
     const { certificates, implicitTlsHosts, wildcardKinds } = rules;
     if (certificates.size + implicitTlsHosts.size === 0) return { policies, routes };
-    const parts = {
-      namespace: oldest.ingress.metadata.namespace,
-      className: oldest.className,
-      certificates: new Map([...certificates, ...implicitTlsHosts]),
-      options: tlsOptionsOf(ordered),
-      httpsPort,
-    };
-    const implied = impliedListenerSet(parts, oldest.ingress);
+    const served = new Map([...certificates, ...implicitTlsHosts]);
+    const implied = impliedListenerSet(oldest, served, tlsOptionsOf(ordered), httpsPort);
     const listenerSet = {
       ...implied,
       ownHandshakes: ownHandshakesOf(implied, ordered),
@@ -115,8 +109,4 @@ export class NamespaceExpander {
       ),
     ]);
   }
-}
-
-function agedOf({ key, ingress }: ClaimedIngress) {
-  return { id: key, createdAt: createdAtOf(ingress) };
 }

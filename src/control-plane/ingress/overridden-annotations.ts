@@ -1,8 +1,7 @@
 /** Reports the annotations that another Ingress or a BackendTLSPolicy overrides. */
 import { isDeepStrictEqual } from 'node:util';
 
-import { keyOf } from '../apis/meta.js';
-import { compareAge, createdAtOf } from '../graph/conflicts/precedence.js';
+import { compareObjectAge } from '../graph/conflicts/precedence.js';
 import type { AnnotationProblem } from './annotations/annotation-reader.js';
 import { NGINX_DIALECT } from './annotations/nginx/nginx-dialect.js';
 import { PASSTHROUGH_FIX } from './annotations/nginx/passthrough.js';
@@ -21,13 +20,8 @@ export function withOverrides<T extends ServedIngress>(
   members: readonly T[],
   cluster: BackendTlsInputs,
 ): readonly T[] {
-  const found = new Map<ServedIngress, Override[]>();
-  for (const override of [
-    ...ofBackendTls(members, cluster),
-    ...ofListeners(members),
-    ...ofPassthrough(members),
-  ])
-    found.set(override.member, [...(found.get(override.member) ?? []), override]);
+  const overrides = [...ofBackendTls(members, cluster), ...ofListeners(members), ...ofPassthrough(members)];
+  const found = Map.groupBy(overrides, ({ member }) => member);
   if (found.size === 0) return members;
   return members.map((member) => {
     const added = (found.get(member) ?? []).flatMap(toProblems);
@@ -66,10 +60,9 @@ function* ofBackendTls(members: readonly ServedIngress[], cluster: BackendTlsInp
 
 /** The oldest Ingress of a host that sets a TLS option decides it. */
 function* ofListeners(members: readonly ServedIngress[]): Iterable<Override> {
-  const agedOf = ({ ingress }: ServedIngress) => ({ id: keyOf(ingress), createdAt: createdAtOf(ingress) });
   const decided = new Map<string, { readonly value: unknown; readonly name: string }>();
   const setting = members.filter(({ features }) => features.tlsOptions && features.passesTls !== true);
-  for (const member of setting.sort((a, b) => compareAge(agedOf(a), agedOf(b)))) {
+  for (const member of setting.sort((a, b) => compareObjectAge(a.ingress, b.ingress))) {
     const { ingress, className, hosts, features } = member;
     const { namespace, name } = ingress.metadata;
     const options = Object.entries(features.tlsOptions ?? {});

@@ -6,11 +6,12 @@ import {
   suffixed,
 } from '../../shared/causes/problem-message.js';
 import { GATEWAY_GROUP } from '../apis/groups.js';
-import { GATEWAY_NAMESPACE, impliedName, type WithProxyHeader } from '../apis/ingress/implied-names.js';
+import { impliedName, type WithProxyHeader } from '../apis/ingress/implied-names.js';
 import type { IngressClass } from '../apis/ingress/ingress-class.js';
 import { objectRefOf } from '../apis/object-ref.js';
 import { type PlannedEvent, warning } from '../planning/events.js';
 import { sortedBy } from '../../shared/util/collections/collections.js';
+import { gatewayRefOf } from './implied-listeners.js';
 import type { ImpliedObject } from './implied-objects.js';
 import { POLICY_API_VERSION } from './implied-policies.js';
 import { type IngressClaim, type IngressSettings, isNginxController } from './settings.js';
@@ -132,7 +133,7 @@ function toObjects(
     ...common,
     kind: 'ListenerSet',
     spec: {
-      parentRef: { group: GATEWAY_GROUP, kind: 'Gateway', namespace: GATEWAY_NAMESPACE, name: className },
+      parentRef: gatewayRefOf(className),
       listeners: [
         { name: protocol.toLowerCase(), port, protocol, allowedRoutes: { namespaces: { from: 'Same' } } },
       ],

@@ -54,7 +54,10 @@ const MAX_AFFECTED_ROUTES = 100;
 export class Diagnostics {
   readonly #sources: DiagnosticSources;
   /** Weak, so that nothing is kept once the next pass has replaced its input. */
-  readonly #indexes = new WeakMap<Served, RouteIndex>();
+  readonly #index = perObject(
+    ({ configuration, cluster, statuses }: Served) =>
+      new RouteIndex(configuration, new PolicyIndex(cluster, statuses)),
+  );
   readonly #inventories = new WeakMap<ProxyConfiguration['certificates'], readonly InventoryEntry[]>();
 
   constructor(sources: DiagnosticSources) {
@@ -189,14 +192,6 @@ export class Diagnostics {
       this.#inventories.get(configuration.certificates) ?? certificateInventory(configuration);
     this.#inventories.set(configuration.certificates, inventory);
     return inventory;
-  }
-
-  #index(served: Served): RouteIndex {
-    const index =
-      this.#indexes.get(served) ??
-      new RouteIndex(served.configuration, new PolicyIndex(served.cluster, served.statuses));
-    this.#indexes.set(served, index);
-    return index;
   }
 
   #endpointStates(): EndpointStates {

@@ -149,18 +149,16 @@ function planServicePorts(
   return [...ports, ...quic.map((port): OwnPort => ({ ...port, protocol: 'UDP' }))];
 }
 
+interface ServiceState {
+  readonly existing: Service | undefined;
+  readonly missing: string | undefined;
+  readonly podPorts: PodPorts;
+}
+
 function outcomeOfService(
   node: GatewayNode,
   service: OwnService,
-  {
-    existing,
-    missing,
-    podPorts,
-  }: {
-    readonly existing: Service | undefined;
-    readonly missing: string | undefined;
-    readonly podPorts: PodPorts;
-  },
+  { existing, missing, podPorts }: ServiceState,
   libraries: Libraries,
 ): AddressOutcome {
   const id = `${service.namespace}/${service.name}`;

@@ -4,7 +4,9 @@ import type { StatusAddress } from './address-outcome.js';
 
 /** Where clients outside of the cluster reach a Service. */
 export function serviceAddresses(service: Service): readonly StatusAddress[] {
-  return addressesOf(service).filter(isAddress).map(toStatusAddress);
+  return addressesOf(service)
+    .filter((value) => value !== '' && value !== 'None')
+    .map((value) => ({ type: parseIp(value) ? 'IPAddress' : 'Hostname', value }));
 }
 
 /**
@@ -17,12 +19,4 @@ function addressesOf({ spec, status }: Service): readonly string[] {
   const { type, externalIPs = [] } = spec;
   if (externalIPs.length > 0 || type === 'LoadBalancer') return externalIPs;
   return spec.clusterIPs ?? [spec.clusterIP ?? ''];
-}
-
-function isAddress(address: string): boolean {
-  return address !== '' && address !== 'None';
-}
-
-function toStatusAddress(value: string): StatusAddress {
-  return { type: parseIp(value) ? 'IPAddress' : 'Hostname', value };
 }

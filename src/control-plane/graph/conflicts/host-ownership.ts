@@ -262,7 +262,7 @@ function isSameMember(a: SharedListener | undefined, b: SharedListener | undefin
   );
 }
 
-function attachmentsOf({ parents }: RouteNode): readonly AttachedListener[] {
+export function attachmentsOf({ parents }: RouteNode): readonly AttachedListener[] {
   return collect(parents, ({ attached }) => attached);
 }
 

@@ -168,13 +168,9 @@ export class PortClaims {
     const taken = listener.notAccepted ? undefined : this.#refuseDedicated(listener);
     if (taken) return taken;
     const holder = this.#ports.get(portKeyOf(listener));
-    if (!holder) return undefined;
-    // The port is in use whether or not the protocol is supported.
-    const conflicts =
-      holder.first.protocol !== (listener.protocol ?? listener.unserved ?? holder.first.protocol);
     // A listener that is rejected anyway claims nothing and blocks no other.
-    if (listener.notAccepted && !(conflicts && listener.unserved)) return undefined;
-    if (conflicts) {
+    if (!holder || listener.notAccepted) return undefined;
+    if (holder.first.protocol !== listener.protocol) {
       return protocolConflict(
         `Port ${listener.port} is already used by ${describeListener(holder.first)} with a different protocol`,
       );
@@ -210,8 +206,8 @@ export class PortClaims {
 }
 
 /** TCP and UDP have their own ports. Those of UDP are negative here. */
-function portKeyOf({ protocol, unserved, port }: ListenerNode): number {
-  return (protocol ?? unserved) === 'udp' ? -port : port;
+function portKeyOf({ protocol, port }: ListenerNode): number {
+  return protocol === 'udp' ? -port : port;
 }
 
 interface PortHolder {

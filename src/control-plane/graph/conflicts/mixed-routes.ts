@@ -1,9 +1,10 @@
 import type { ListDifference } from '../../../shared/util/collections/differences.js';
 import type { HostRefusal, RouteNode } from '../nodes/route.js';
 import { coversHostname, hostnameChain } from '../references/hostname.js';
+import { attachmentsOf } from './host-ownership.js';
 import { compareAge } from './precedence.js';
 import type { List } from '../../../shared/util/collections/list.js';
-import { addCount } from '../../../shared/util/collections/collections.js';
+import { addCount, appendTo } from '../../../shared/util/collections/collections.js';
 
 interface MixedRoutesRules {
   /** Whether the route has already lost this hostname to another namespace. */
@@ -51,13 +52,13 @@ export class MixedRoutes {
   /** The hostnames that a route loses to the other kind, on all of its listeners. */
   refusalsOf(route: RouteNode): readonly HostRefusal[] {
     if (this.#losers.size === 0) return [];
-    const listeners = new Set(attachedOf(route).map(({ listener }) => listener.key));
+    const listeners = new Set(attachmentsOf(route).map(({ listener }) => listener.key));
     return [...listeners].flatMap((key) => this.#losers.get(key)?.get(route.key) ?? []);
   }
 
   #count(route: RouteNode, amount: number): void {
     if (route.kind !== 'GRPCRoute') return;
-    for (const { listener, hostnames } of attachedOf(route)) {
+    for (const { listener, hostnames } of attachmentsOf(route)) {
       const hosts = this.#grpcHosts.get(listener.key) ?? new Map<string, number>();
       for (const hostname of hostnames) addCount(hosts, hostname, amount);
       if (hosts.size > 0) this.#grpcHosts.set(listener.key, hosts);
@@ -72,7 +73,7 @@ export class MixedRoutes {
   #listenersAtRisk(route: RouteNode): readonly string[] {
     const isGrpc = route.kind === 'GRPCRoute';
     if (!isGrpc && (route.kind !== 'HTTPRoute' || this.#grpcHosts.size === 0)) return [];
-    return attachedOf(route).flatMap(({ listener, hostnames }) => {
+    return attachmentsOf(route).flatMap(({ listener, hostnames }) => {
       const hosts = this.#grpcHosts.get(listener.key) ?? new Map<string, number>();
       const isMixed = isGrpc || hostnames.some((hostname) => findOverlapping(hostname, hosts) !== undefined);
       return isMixed ? [listener.key] : [];
@@ -108,11 +109,9 @@ export class MixedRoutes {
     for (const route of routes) {
       const { kind } = route;
       if (kind !== 'HTTPRoute' && kind !== 'GRPCRoute') continue;
-      for (const { listener, hostnames } of attachedOf(route)) {
+      for (const { listener, hostnames } of attachmentsOf(route)) {
         if (!listeners.has(listener.key) || !this.#grpcHosts.has(listener.key)) continue;
-        const own = members.get(listener.key);
-        if (own) own.push({ route, kind, hostnames });
-        else members.set(listener.key, [{ route, kind, hostnames }]);
+        appendTo(members, listener.key, { route, kind, hostnames });
       }
     }
     return members;
@@ -147,10 +146,6 @@ function findLosers(
     } else for (const hostname of wanted) held[kind].set(hostname, route);
   }
   return losers;
-}
-
-function attachedOf({ parents }: RouteNode) {
-  return parents.flatMap(({ attached }) => attached);
 }
 
 /** The value for a hostname that overlaps with the given one. */

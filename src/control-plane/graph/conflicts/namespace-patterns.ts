@@ -1,4 +1,5 @@
 /** The limit on the compiled size of all regular expressions of one namespace, which every worker keeps in memory. */
+import { perObject } from '../../../shared/util/lazy.js';
 import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
 import type { KubernetesObject } from '../../apis/meta.js';
 import { changedKeys } from '../../../shared/util/collections/differences.js';
@@ -29,7 +30,7 @@ export class NamespacePatterns {
   readonly #context: GraphContext;
   readonly #usages = new Map<string, Map<string, Usage>>();
   readonly #overflowsByNamespace = new Map<string, readonly (readonly [string, string])[]>();
-  readonly #sharedSizes = new WeakMap<readonly string[], { readonly size: number }>();
+  readonly #sharedSizeOf = perObject((patterns: readonly string[]) => ({ size: this.#sizeOf(patterns) }));
   #overflows: ReadonlyMap<string, string> = new Map();
   #last: Pick<ClusterSnapshot, Kind> | undefined;
 
@@ -82,12 +83,6 @@ export class NamespacePatterns {
 
   #sizeOf(patterns: readonly string[]): number {
     return patterns.reduce((sum, pattern) => sum + this.#context.libraries.regexSize(pattern), 0);
-  }
-
-  #sharedSizeOf(patterns: readonly string[]): { readonly size: number } {
-    const known = this.#sharedSizes.get(patterns) ?? { size: this.#sizeOf(patterns) };
-    this.#sharedSizes.set(patterns, known);
-    return known;
   }
 
   /** Returns false if the object has no patterns and had none. */

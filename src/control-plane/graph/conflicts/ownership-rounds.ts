@@ -1,4 +1,5 @@
 import type { ListDifference } from '../../../shared/util/collections/differences.js';
+import { reuseMap } from '../memory/reuse-map.js';
 import type { HostRefusal, RouteNode } from '../nodes/route.js';
 import { HostOwnership, type SharedListeners } from './host-ownership.js';
 import type { ServedUses } from './host-ranks.js';
@@ -45,7 +46,7 @@ export class OwnershipRounds {
       for (const [key, problem] of round.lostListeners) lost.set(key, problem);
       if (round.lostListeners.size > 0) continue;
       this.#rounds = rounds;
-      if (round === last && isSame(this.#lost, lost)) return changed;
+      if (round === last && reuseMap(this.#lost, lost) === this.#lost) return changed;
       this.#lost = lost;
       return routes.map(({ key }) => key);
     }
@@ -65,9 +66,4 @@ export class OwnershipRounds {
     });
     return [...refusals, ...withListeners];
   }
-}
-
-function isSame<V>(a: ReadonlyMap<string, V>, b: ReadonlyMap<string, V>): boolean {
-  if (a === b) return true;
-  return a.size === b.size && [...a].every(([key, value]) => b.get(key) === value);
 }

@@ -1,4 +1,4 @@
-import type { KubernetesObject } from '../../apis/meta.js';
+import { keyOf, type KubernetesObject } from '../../apis/meta.js';
 import { compareText } from '../../../shared/util/collections/collections.js';
 import type { ListenerNode } from '../nodes/listener-node.js';
 import type { Aged } from './aged.js';
@@ -31,4 +31,9 @@ export function createdAtOf({ metadata }: KubernetesObject): number {
   if (metadata.deletionTimestamp !== undefined) return LEAVING;
   const time = Date.parse(metadata.creationTimestamp ?? '');
   return Number.isNaN(time) ? 0 : time;
+}
+
+/** Sorts objects of one kind in the order of {@link compareAge}. */
+export function compareObjectAge(a: KubernetesObject, b: KubernetesObject): number {
+  return createdAtOf(a) - createdAtOf(b) || compareText(keyOf(a), keyOf(b));
 }

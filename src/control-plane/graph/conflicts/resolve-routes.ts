@@ -236,15 +236,10 @@ function sharedListeners({
 }
 
 function mixingListeners({ gateways, listenerSets }: ListenerResolution): ReadonlySet<string> {
-  const mixing = new Set<string>();
-  const classes = new Map(gateways.map((node) => [node.id, node.parameters]));
-  for (const { id, listeners } of gateways) {
-    if (classes.get(id)?.allowMixedRoutes === true) for (const { key } of listeners) mixing.add(key);
-  }
-  for (const { gateway, listeners } of listenerSets) {
-    if (classes.get(gateway)?.allowMixedRoutes === true) for (const { key } of listeners) mixing.add(key);
-  }
-  return mixing;
+  const mixing = gateways.filter(({ parameters }) => parameters.allowMixedRoutes);
+  const ids = new Set(mixing.map(({ id }) => id));
+  const owners = [...mixing, ...listenerSets.filter(({ gateway }) => ids.has(gateway))];
+  return new Set(owners.flatMap(({ listeners }) => listeners.map(({ key }) => key)));
 }
 
 /**

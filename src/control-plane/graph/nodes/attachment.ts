@@ -1,5 +1,6 @@
 import { prefixed } from '../../../shared/causes/problem-message.js';
 import { appendTo, toExactLength } from '../../../shared/util/collections/collections.js';
+import { perObject } from '../../../shared/util/lazy.js';
 import type { ParentRef } from '../../apis/gateway/references.js';
 import { GATEWAY_GROUP } from '../../apis/groups.js';
 import type { Condition } from '../../apis/meta.js';
@@ -189,7 +190,11 @@ const MANY = 16;
  * The indexes of listeners by hostname. An object with thousands of listeners has thousands of routes that
  * look them up.
  */
-const locations = new WeakMap<readonly ListenerNode[], ReadonlyMap<string, readonly number[]>>();
+const indexesByHostname = perObject((listeners: readonly ListenerNode[]) => {
+  const indexes = new Map<string, number[]>();
+  for (const [index, { hostname }] of listeners.entries()) appendTo(indexes, hostname, index);
+  return indexes;
+});
 
 /** The listeners that may overlap with these hostnames, in their original order. */
 export function listenersFor(
@@ -199,16 +204,9 @@ export function listenersFor(
   const wanted = (hostnames ?? []).map(normalizeHostname);
   const isExact = wanted.length > 0 && !wanted.some((one) => one === '' || one.startsWith('*.'));
   if (!isExact || listeners.length < MANY) return listeners;
-  const byHostname = locations.get(listeners) ?? indexPositions(listeners);
-  locations.set(listeners, byHostname);
+  const byHostname = indexesByHostname(listeners);
   const near = new Set(wanted.flatMap(hostnameChain).flatMap((hostname) => byHostname.get(hostname) ?? []));
-  return [...near].sort((a, b) => a - b).flatMap((location) => listeners[location] ?? []);
-}
-
-function indexPositions(listeners: readonly ListenerNode[]): ReadonlyMap<string, readonly number[]> {
-  const index = new Map<string, number[]>();
-  for (const [location, { hostname }] of listeners.entries()) appendTo(index, hostname, location);
-  return index;
+  return [...near].sort((a, b) => a - b).flatMap((index) => listeners[index] ?? []);
 }
 
 /** Evaluates `allowedRoutes.namespaces` or `allowedListeners.namespaces` of a parent in `parentNamespace`. */

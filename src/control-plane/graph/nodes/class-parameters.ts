@@ -169,7 +169,7 @@ export const CLASS_PARAMETERS: ReadonlyMap<string, ClassParameter> = new Map<str
   ...Object.entries(GENERAL_PARAMETERS),
   ...CLASS_CONTROLS.map(
     ({ parameter, section, field, meaning }) =>
-      [parameter, { read: control(section, (name) => ({ [field]: name })), meaning }] as const,
+      [parameter, { read: control(section, field), meaning }] as const,
   ),
   ...Object.entries(BACKEND_PARAMETERS),
   ...Object.entries(SERIES_PARAMETERS),
@@ -179,15 +179,15 @@ function named(name: string, known: ReadonlySet<string>, section: string): strin
   return known.has(name) ? undefined : `"${name}" is not defined in ${section} of the configuration file`;
 }
 
-/** A parameter that selects access controls from a section of the configuration file. */
-function control(section: string, set: (name: string) => ClassControls): ClassParameter['read'] {
-  return (text, { controls }) =>
-    controls.has(`${section}/${text}`)
-      ? set(text)
-      : `"${text}" is not defined in ${section} of the configuration file`;
-}
-
 function unknownKey(key: string): string {
   const like = nearest(key, CLASS_PARAMETERS.keys());
   return like === undefined ? 'unknown key' : `unknown key, did you mean ${like}?`;
+}
+
+/** A parameter that selects access controls from a section of the configuration file. */
+function control(section: string, field: string): ClassParameter['read'] {
+  return (text, { controls }) =>
+    controls.has(`${section}/${text}`)
+      ? { [field]: text }
+      : `"${text}" is not defined in ${section} of the configuration file`;
 }

@@ -26,8 +26,6 @@ export interface ListenerNode {
   readonly ingress?: IngressHandshake;
   /** Absent when the protocol is not served at all. */
   readonly protocol?: PortProtocol;
-  /** The protocol family on its port, if the protocol is known but not served. */
-  readonly unserved?: PortProtocol;
   readonly supportedKinds: readonly RouteKind[];
   readonly namespaces: { readonly from: string; readonly selector?: LabelSelector };
   readonly tls?: TerminationSpec;

@@ -59,14 +59,8 @@ function toListenerNode(check: ListenerCheck, owner: ListenerOwner, scope: Gatew
   const base = describe(listener, owner, scope.gateway);
   const protocol = PORT_PROTOCOLS[listener.protocol];
   if (protocol === undefined) {
-    const unserved = PORT_PROTOCOLS[listener.protocol];
-    return {
-      ...base,
-      ...(unserved && { unserved }),
-      supportedKinds: [],
-      notAccepted: listenerConditions.unsupportedProtocol(listener.protocol),
-      servable: false,
-    };
+    const notAccepted = listenerConditions.unsupportedProtocol(listener.protocol);
+    return { ...base, supportedKinds: [], notAccepted, servable: false };
   }
   const named = { ...base, protocol, supportedKinds: kinds.supported };
   const refusal = refusalOf(check, scope);

@@ -1,5 +1,6 @@
 import { atField, type Message } from '../../../shared/causes/problem-message.js';
 import type { HttpRouteFilter } from '../../apis/gateway/http-filter.js';
+import type { HttpRouteTimeouts } from '../../apis/gateway/http-route.js';
 import type { BackendRef } from '../../apis/gateway/references.js';
 import type { Condition, KubernetesObject } from '../../apis/meta.js';
 import { parseDuration } from '../../../shared/util/text/duration.js';
@@ -7,7 +8,7 @@ import { resolveBackend } from '../references/backend-ref.js';
 import { joinConditions, withEffect } from '../conditions/condition.js';
 import type { Scope } from '../context.js';
 import { findFilterFault } from './filter-faults.js';
-import type { BackendNode, FilterNode, RuleFault, RulesVerdict } from './http-rule.js';
+import type { BackendNode, FilterNode, RuleFault, RuleNode, RulesVerdict } from './http-rule.js';
 import type { RouteKind } from './route-kind.js';
 import { describeUnsupported, narrowingFields } from './unsupported-fields.js';
 import { routeConditions } from '../conditions/route.js';
@@ -73,12 +74,8 @@ export function findFiltersFault(
 ): RuleFault | undefined {
   const own = findFilterFault(filters, { field: 'filters', prefixOnly });
   if (own) return own;
-  if (backendRefs.length > 0 && filters.some(({ type }) => type === 'RequestRedirect')) {
-    return {
-      reason: 'UnsupportedValue',
-      cause: 'filters: RequestRedirect cannot be combined with backendRefs',
-    };
-  }
+  if (backendRefs.length > 0 && filters.some(({ type }) => type === 'RequestRedirect'))
+    return unsupported('filters: RequestRedirect cannot be combined with backendRefs');
   for (const [index, ref] of backendRefs.entries()) {
     const [kind] = (ref.filters ?? []).flatMap((filter) => extensionKindOf(filter) ?? []);
     if (kind !== undefined)
@@ -98,32 +95,20 @@ export function findUnsupportedField(route: KubernetesObject, field: string): Ru
   return fields.length > 0 ? unsupported(describeUnsupported(fields)) : undefined;
 }
 
-export function findTimeoutsFault(timeouts: {
-  readonly request?: string;
-  readonly backendRequest?: string;
-}): RuleFault | undefined {
-  const request = toMs(timeouts.request);
-  const backendRequest = toMs(timeouts.backendRequest);
+export function findTimeoutsFault(timeouts: HttpRouteTimeouts): RuleFault | undefined {
+  const request = parseDuration(timeouts.request ?? '') ?? 0;
+  const backendRequest = parseDuration(timeouts.backendRequest ?? '') ?? 0;
   // 0s is no limit, so it is longer than everything.
   return request > 0 && backendRequest > request
     ? unsupported('timeouts: backendRequest is longer than request')
     : undefined;
 }
 
-function toMs(duration: string | undefined): number {
-  return duration === undefined ? 0 : (parseDuration(duration) ?? 0);
-}
-
 function unsupported(cause: Message): RuleFault {
   return { reason: 'UnsupportedValue', cause };
 }
 
-interface EvaluatedRule {
-  readonly index: number;
-  readonly filters: readonly FilterNode[];
-  readonly backends: readonly BackendNode[];
-  readonly fault?: RuleFault;
-}
+type EvaluatedRule = Pick<RuleNode<unknown, unknown>, 'index' | 'filters' | 'backends' | 'fault'>;
 
 /** Combines the faults of the individual rules. */
 export function evaluateRules(rules: readonly EvaluatedRule[]): RulesVerdict {

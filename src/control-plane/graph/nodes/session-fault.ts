@@ -1,8 +1,7 @@
 import { type SessionPersistence, sessionSettingsOf } from '../../apis/gateway/session-persistence.js';
 import { isUnsupported, writtenValue } from '../../apis/unsupported-value.js';
+import { isFieldName } from '../policies/header-edits.js';
 import type { RuleFault } from './http-rule.js';
-
-const TOKEN = /^[A-Za-z0-9!#$%&'*+\-.^_`|~]+$/;
 
 /** The unsupported part of a session persistence (GEP-1619), if any. */
 export function findSessionFault(session: SessionPersistence | undefined): RuleFault | undefined {
@@ -24,7 +23,7 @@ export function findSessionFault(session: SessionPersistence | undefined): RuleF
   if (cookie && /[^ -:<-~]/.test(cookie.path)) {
     return fault('sessionPersistence.cookie.path must be printable ASCII without ";"');
   }
-  return name !== undefined && !TOKEN.test(name)
+  return name !== undefined && !isFieldName(name)
     ? fault('sessionPersistence.sessionName is not a valid cookie or header name')
     : undefined;
 }

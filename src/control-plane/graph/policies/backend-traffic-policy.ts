@@ -4,7 +4,7 @@ import type { BackendTrafficPolicy } from '../../apis/gateway/backend-traffic-po
 import type { SessionPersistence } from '../../apis/gateway/session-persistence.js';
 import { checkBackendTrafficPolicy } from '../checks/backend-traffic-policy.js';
 import type { Checked, PolicyCheck } from '../checks/checked.js';
-import { compareAge, createdAtOf } from '../conflicts/precedence.js';
+import { compareObjectAge } from '../conflicts/precedence.js';
 import type { Scope } from '../context.js';
 import type { BackendNode } from '../nodes/http-rule.js';
 import type { RetryBudgetPolicy } from '../../../shared/ir/http.js';
@@ -36,18 +36,12 @@ export function trafficSettingsOf(backends: readonly BackendNode[], { lookup }: 
 
 /** The policy that applies among several of a Service: the oldest. */
 export function winnerOf(policies: readonly BackendTrafficPolicy[]): BackendTrafficPolicy | undefined {
-  const [winner] = policies.map((policy) => ({ policy, ...agedOf(policy) })).sort(compareAge);
-  return winner?.policy;
+  return policies.toSorted(compareObjectAge)[0];
 }
 
 /** Why the policy applies to nothing. */
 export function faultOf(policy: Checked<BackendTrafficPolicy, PolicyCheck>): Message | undefined {
   return (policy.check ?? checkBackendTrafficPolicy(policy)).fault;
-}
-
-function agedOf(policy: BackendTrafficPolicy) {
-  const { namespace, name } = policy.metadata;
-  return { createdAt: createdAtOf(policy), id: `${namespace}/${name}` };
 }
 
 function toBudget(

@@ -17,74 +17,38 @@ export const CACHING_FIELDS: readonly SettingField[] = [
   field('negativeCacheName', (negativeCacheName) => ({ negativeCacheName })),
 
   field('key.query', (query) => ({ keyQuery: keyQueryOf(query) })),
-  field(
-    'key.headers',
-    headerNames((keyHeaders) => ({ keyHeaders })),
-  ),
+  field('key.headers', headerNames('keyHeaders')),
   field('key.cookies', (cookies) => ({ keyCookies: sortedOnce(cookies) })),
-  field(
-    'key.ignoreHeaders',
-    headerNames((keyIgnoredHeaders) => ({ keyIgnoredHeaders })),
-  ),
+  field('key.ignoreHeaders', headerNames('keyIgnoredHeaders')),
   field('key.authenticated', (sharing) => ({ keyAuthenticated: SHARING[sharing] })),
   field('key.vary', (vary) => ({ vary: vary === 'Ignore' ? 'ignore' : 'honor' })),
   field('cacheKeyParams', (names) => ({
     keyQuery: keyQueryOf(names.includes('*') ? {} : { mode: 'Include', names }),
   })),
-  field(
-    'cacheKeyHeaders',
-    headerNames((keyHeaders) => ({ keyHeaders })),
-  ),
+  field('cacheKeyHeaders', headerNames('keyHeaders')),
 
   field('strip.query', (names) => ({ stripQuery: sortedOnce(names) })),
   field('strip.cookies', (names) => ({ stripCookies: sortedOnce(names) })),
 
-  field(
-    'freshness.maxTTL',
-    duration((maxTtlMs) => ({ maxTtlMs })),
-  ),
-  field(
-    'maxTTL',
-    duration((maxTtlMs) => ({ maxTtlMs })),
-  ),
-  field(
-    'freshness.minTTL',
-    duration((minTtlMs) => ({ minTtlMs })),
-  ),
-  field(
-    'freshness.defaultTTL',
-    duration((defaultTtlMs) => ({ defaultTtlMs })),
-  ),
-  field(
-    'freshness.overrideTTL',
-    duration((overrideTtlMs) => ({ overrideTtlMs })),
-  ),
+  field('freshness.maxTTL', duration('maxTtlMs')),
+  field('maxTTL', duration('maxTtlMs')),
+  field('freshness.minTTL', duration('minTtlMs')),
+  field('freshness.defaultTTL', duration('defaultTtlMs')),
+  field('freshness.overrideTTL', duration('overrideTtlMs')),
   field('freshness.noCache', (noCache) => ({ ignoresNoCache: noCache === 'Ignore' })),
   field('freshness.statusTTLs', statusTtlsOf),
   field('freshness.heuristicPercent', (heuristicPercent) => ({ heuristicPercent })),
-  field(
-    'freshness.heuristicMax',
-    duration((heuristicMaxMs) => ({ heuristicMaxMs })),
-  ),
+  field('freshness.heuristicMax', duration('heuristicMaxMs')),
 
-  field(
-    'stale.whileRevalidate',
-    duration((staleWhileRevalidateMs) => ({ staleWhileRevalidateMs })),
-  ),
-  field(
-    'stale.ifError',
-    duration((staleIfErrorMs) => ({ staleIfErrorMs })),
-  ),
+  field('stale.whileRevalidate', duration('staleWhileRevalidateMs')),
+  field('stale.ifError', duration('staleIfErrorMs')),
   field('stale.ifErrorCodes', (codes) => ({ staleIfErrorCodes: [...new Set(codes)].sort((a, b) => a - b) })),
   field('stale.serveOnOriginDown', (serveOnOriginDown) => ({ serveOnOriginDown })),
 
   { path: 'bypass.requestCacheControl', read: reloadsFrom },
   field('bypass.cookies', (cookies) => ({ bypassCookies: sortedOnce(cookies) })),
   field('bypass.exceptCookies', (names) => ({ bypassExceptCookies: sortedOnce(names) })),
-  field(
-    'bypass.headers',
-    headerNames((bypassHeaders) => ({ bypassHeaders })),
-  ),
+  field('bypass.headers', headerNames('bypassHeaders')),
   field('bypass.requestCookies', (requestCookies) => ({
     cookiesRequirePublic: requestCookies !== 'Allow',
     // `undefined` overrides a less specific policy, and is left out of the configuration.
@@ -94,23 +58,14 @@ export const CACHING_FIELDS: readonly SettingField[] = [
 
   field('collapse.mode', (collapsedForwarding) => ({ collapsedForwarding })),
   field('collapsedForwarding', (collapsedForwarding) => ({ collapsedForwarding })),
-  field(
-    'collapse.waitTimeout',
-    duration((collapseWaitMs) => ({ collapseWaitMs })),
-  ),
-  field(
-    'collapse.hitForMissTTL',
-    duration((hitForMissMs) => ({ hitForMissMs })),
-  ),
+  field('collapse.waitTimeout', duration('collapseWaitMs')),
+  field('collapse.hitForMissTTL', duration('hitForMissMs')),
 
   field('limits.maxObjectSize', (text) => {
     const maxObjectBytes = parseSize(text);
     return maxObjectBytes === undefined ? `"${text}" is not a size such as "8Mi"` : { maxObjectBytes };
   }),
-  field(
-    'invalidation.tagHeaders',
-    headerNames((tagHeaders) => ({ tagHeaders })),
-  ),
+  field('invalidation.tagHeaders', headerNames('tagHeaders')),
   field('invalidation.onRollout', (followsRollouts) => ({ followsRollouts })),
   field('invalidation.purgeRequests', ({ allowFrom = [], tokenSHA256 = [] }) => {
     const bad = allowFrom.find((range) => parseIpRange(range) === undefined);

@@ -7,65 +7,29 @@ import { duration, edits, field, headerNames, type SettingField } from './settin
 /** Fields of a policy for backends that are databases of time series. */
 const TIME_SERIES_FIELDS: readonly SettingField[] = [
   field('provider', (provider) => ({ provider })),
-  field(
-    'timeSeries.volatileWindow',
-    duration((volatileMs) => ({ volatileMs })),
-  ),
-  field(
-    'timeSeries.ttl',
-    duration((seriesTtlMs) => ({ seriesTtlMs })),
-  ),
-  field(
-    'timeSeries.ignoreHeaders',
-    headerNames((seriesIgnoredHeaders) => ({ seriesIgnoredHeaders })),
-  ),
-  field(
-    'timeSeries.retention',
-    duration((retentionMs) => ({ retentionMs })),
-  ),
+  field('timeSeries.volatileWindow', duration('volatileMs')),
+  field('timeSeries.ttl', duration('seriesTtlMs')),
+  field('timeSeries.ignoreHeaders', headerNames('seriesIgnoredHeaders')),
+  field('timeSeries.retention', duration('retentionMs')),
   field('timeSeries.servePartial', (servePartial) => ({ servePartial })),
-  field(
-    'timeSeries.maxQueryRange',
-    duration((maxQueryRangeMs) => ({ maxQueryRangeMs })),
-  ),
+  field('timeSeries.maxQueryRange', duration('maxQueryRangeMs')),
   field('timeSeries.unknownRange', (mode) => ({ rejectsUnknownRange: mode === 'Reject' })),
   field('timeSeries.maxPoints', (maxQueryPoints) => ({ maxQueryPoints })),
   field('timeSeries.selfCheck', (selfCheck) => ({ selfCheck })),
   field('timeSeries.selfCheckPercent', (selfCheckPercent) => ({ selfCheckPercent })),
-  field(
-    'timeSeries.reauthorizeAfter',
-    duration((reauthorizeMs) => ({ reauthorizeMs })),
-  ),
-  field(
-    'timeSeries.passThroughTTL',
-    duration((passThroughTtlMs) => ({ passThroughTtlMs })),
-  ),
-  field(
-    'timeSeries.maxStaleness',
-    duration((maxStalenessMs) => ({ maxStalenessMs })),
-  ),
+  field('timeSeries.reauthorizeAfter', duration('reauthorizeMs')),
+  field('timeSeries.passThroughTTL', duration('passThroughTtlMs')),
+  field('timeSeries.maxStaleness', duration('maxStalenessMs')),
   field('stepAlignment', (stepAlignment) => ({ stepAlignment })),
 ];
 
 /** The fields of a policy that apply with or without caching, and also to gRPC. */
 const FORWARDING_FIELDS: readonly SettingField[] = [
-  field(
-    'timeout',
-    duration((timeoutMs) => ({ timeoutMs })),
-  ),
-  field(
-    'requestHeaders',
-    edits((requestHeaders) => ({ requestHeaders })),
-  ),
-  field(
-    'responseHeaders',
-    edits((responseHeaders) => ({ responseHeaders })),
-  ),
+  field('timeout', duration('timeoutMs')),
+  field('requestHeaders', edits('requestHeaders')),
+  field('responseHeaders', edits('responseHeaders')),
   field('cors.mode', (corsMode) => ({ corsMode })),
-  field(
-    'cors.headers',
-    edits((corsHeaders) => ({ corsHeaders })),
-  ),
+  field('cors.headers', edits('corsHeaders')),
 ];
 
 type Spec = TricksterCachePolicy['spec'];
@@ -83,11 +47,10 @@ export type ParsedCacheSettings = ReadSettings | { readonly problem: Message };
 
 /** Reads the settings of a policy; what the schema of its CRD should have refused is refused here. */
 export function parseCacheSettings(spec: Spec): ParsedCacheSettings {
-  const forwarding = new SettingsReader(spec);
-  const caching = new SettingsReader(spec);
-  const problem =
-    forwarding.read(FORWARDING_FIELDS) ?? caching.read([...CACHING_FIELDS, ...TIME_SERIES_FIELDS]);
-  if (problem !== undefined) return { problem };
+  const forwarding = readFields(spec, FORWARDING_FIELDS);
+  if ('problem' in forwarding) return forwarding;
+  const caching = readFields(spec, [...CACHING_FIELDS, ...TIME_SERIES_FIELDS]);
+  if ('problem' in caching) return caching;
   const { handler } = spec;
   return {
     settings: { ...(handler && { handler }), ...forwarding.settings, ...caching.settings },
@@ -97,34 +60,25 @@ export function parseCacheSettings(spec: Spec): ParsedCacheSettings {
   };
 }
 
-class SettingsReader {
-  readonly #spec: Spec;
-  /** Setting → the field that set it. */
-  readonly #pathOf = new Map<string, string>();
-  settings: CacheSettings = {};
-
-  constructor(spec: Spec) {
-    this.#spec = spec;
-  }
-
-  /** Fields that the policy has. */
-  get paths(): readonly string[] {
-    return [...this.#pathOf.values()];
-  }
-
-  /** What is wrong, or undefined. */
-  read(fields: readonly SettingField[]): Message | undefined {
-    for (const { path, read } of fields) {
-      const made = read(this.#spec) ?? {};
-      if (typeof made === 'string') return atField(`spec.${path}`, made);
-      for (const name of Object.keys(made)) {
-        const other = this.#pathOf.get(name);
-        if (other !== undefined)
-          return aboutField(`spec.${path}`, `and spec.${other} are the same setting: set only one`);
-        this.#pathOf.set(name, path);
-      }
-      this.settings = { ...this.settings, ...made };
+/** Returns the settings that some fields make, and the paths of those fields that the policy has. */
+function readFields(
+  spec: Spec,
+  fields: readonly SettingField[],
+): { readonly settings: CacheSettings; readonly paths: readonly string[] } | { readonly problem: Message } {
+  const pathBySetting = new Map<string, string>();
+  let settings: CacheSettings = {};
+  for (const { path, read } of fields) {
+    const made = read(spec) ?? {};
+    if (typeof made === 'string') return { problem: atField(`spec.${path}`, made) };
+    for (const name of Object.keys(made)) {
+      const other = pathBySetting.get(name);
+      if (other !== undefined)
+        return {
+          problem: aboutField(`spec.${path}`, `and spec.${other} are the same setting: set only one`),
+        };
+      pathBySetting.set(name, path);
     }
-    return undefined;
+    settings = { ...settings, ...made };
   }
+  return { settings, paths: [...pathBySetting.values()] };
 }

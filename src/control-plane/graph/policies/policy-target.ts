@@ -1,6 +1,6 @@
 import { aboutField, absentObject, detailed, type Message } from '../../../shared/causes/problem-message.js';
 import { ingressOfRoute, isImplied } from '../../apis/ingress/implied-names.js';
-import type { ParentReference } from '../../apis/object-ref.js';
+import type { ObjectRef, ParentReference } from '../../apis/object-ref.js';
 import type { PolicyTargetGroups, PolicyTargetRef } from '../../apis/policy/policy-targets.js';
 import { targetFault } from '../../apis/rules/policy-targets.js';
 import type { ListenerNode } from '../nodes/listener-node.js';
@@ -37,7 +37,10 @@ export function policyTargetsOf(
     const section = sectionName === undefined ? {} : { sectionName };
     const whole = isImplied(metadata) && kind === 'Ingress' ? annotationsOf(id) : `${kind}/${id}`;
     const key = sectionName === undefined ? whole : `${whole}/${sectionName}`;
-    const fault = faultOf(ref, index, groups) ?? (seen.has(key) ? repeated(index) : undefined);
+    const field = `spec.targetRefs[${index}]`;
+    const [invalid] = targetFault(ref, field, groups);
+    const repeated = seen.has(key) ? aboutField(field, 'repeats an earlier target') : undefined;
+    const fault = invalid ? aboutField(invalid.path, invalid.message) : repeated;
     seen.add(key);
     return {
       ancestor: { group, kind, namespace: metadata.namespace, name, ...section },
@@ -48,16 +51,6 @@ export function policyTargetsOf(
       ...(fault !== undefined && { fault }),
     };
   });
-}
-
-function faultOf(ref: PolicyTargetRef, index: number, groups: PolicyTargetGroups): Message | undefined {
-  const field = `spec.targetRefs[${index}]`;
-  for (const { path, message } of targetFault(ref, field, groups)) return aboutField(path, message);
-  return undefined;
-}
-
-function repeated(index: number): Message {
-  return aboutField(`spec.targetRefs[${index}]`, 'repeats an earlier target');
 }
 
 /** Objects that can be targets. */
@@ -119,11 +112,7 @@ export function targetKeysOf({
   kind,
   namespace,
   name,
-}: {
-  readonly kind: string;
-  readonly namespace: string;
-  readonly name: string;
-}): readonly string[] {
+}: Pick<ObjectRef, 'kind' | 'namespace' | 'name'>): readonly string[] {
   const made = ingressOfRoute(name);
   if (!made) return [`${kind}/${namespace}/${name}`];
   const id = `${namespace}/${made.name}`;

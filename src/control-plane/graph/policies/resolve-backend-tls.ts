@@ -1,3 +1,4 @@
+import { sortedBy } from '../../../shared/util/collections/collections.js';
 import type { BackendTlsPolicy } from '../../apis/gateway/backend-tls-policy.js';
 import { compareAge } from '../conflicts/precedence.js';
 import type { GraphContext, Rows } from '../context.js';
@@ -27,13 +28,11 @@ export class BackendTlsResolver {
   }
 
   resolve(policies: ReadonlyMap<string, BackendTlsPolicy>, tables: Tables<Rows>): BackendTlsResolution {
-    const nodes = [...policies.keys()].sort().flatMap((key) => {
-      const policy = policies.get(key);
-      if (!policy) return [];
-      return this.#nodes.get(key, [policy], tables, (lookup) =>
+    const nodes = sortedBy(policies, ([key]) => key).map(([key, policy]) =>
+      this.#nodes.get(key, [policy], tables, (lookup) =>
         resolveBackendTlsPolicy(policy, { ...this.#context, lookup }),
-      );
-    });
+      ),
+    );
     return { policies: nodes, winners: this.#winners.get('all', nodes, () => findWinners(nodes)) };
   }
 

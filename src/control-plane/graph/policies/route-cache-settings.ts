@@ -53,18 +53,18 @@ export function routeCacheSettings(
   const caching = new Set<string>();
   const rules: RuleCacheSettings[] = [];
   const isGrpc = route.kind === 'GRPCRoute';
-  const winners = new Winners(policies, isGrpc);
+  const findWinners = (keys: readonly string[]) => winnersAt(keys, policies, isGrpc);
   const base = isGrpc ? {} : settingsOfClass(parameters);
   const series = seriesParametersOf(parameters);
   // Only a policy written for a later version can target a listener. Such a policy only disables caching.
   const listeners = route.parents.flatMap(({ attached }) =>
     attached.flatMap(({ listener }) => (listener.gateway === gateway ? listenerKeysOf(listener) : [])),
   );
-  const above = winners.find([`Gateway/${gateway}`, ...listeners, ...targetKeysOf(route)]);
+  const above = findWinners([`Gateway/${gateway}`, ...listeners, ...targetKeysOf(route)]);
   for (const rule of route.rules.rules) {
-    const own = rule.name === undefined ? [] : winners.find([`${route.key}/${rule.name}`]);
+    const own = rule.name === undefined ? [] : findWinners([`${route.key}/${rule.name}`]);
     const layers = new Layers({ base, series }, [...above, ...own]);
-    const backends = backendLayers(rule, layers, winners);
+    const backends = backendLayers(rule, layers, findWinners);
     const appliesToRule = rule.backends.length === 0 || backends.size < rule.backends.length;
     for (const one of [...backends.values(), ...(appliesToRule ? [layers] : [])]) {
       const keys = one.policies.map(({ key }) => key);
@@ -97,11 +97,11 @@ function addAll(set: Set<string>, keys: readonly string[]): void {
 function backendLayers(
   { backends }: Pick<HttpRuleNode, 'backends'>,
   layers: Layers,
-  winners: Winners,
+  findWinners: (keys: readonly string[]) => readonly PolicyInputs[],
 ): ReadonlyMap<number, Layers> {
   const result = new Map<number, Layers>();
   for (const [index, { backend }] of backends.entries()) {
-    const policies = winners.find(serviceKeysOf(backend));
+    const policies = findWinners(serviceKeysOf(backend));
     if (policies.length > 0) result.set(index, layers.with(policies));
   }
   return result;
@@ -114,30 +114,24 @@ interface PolicyInputs {
   readonly disablesCaching?: boolean;
 }
 
-/** The policies that apply to routes of one kind, by their targets. */
-class Winners {
-  readonly #nodes: PoliciesByTarget;
-  readonly #isGrpc: boolean;
-
-  constructor(nodes: PoliciesByTarget, isGrpc: boolean) {
-    this.#nodes = nodes;
-    this.#isGrpc = isGrpc;
-  }
-
-  find(keys: readonly string[]): readonly PolicyInputs[] {
-    return keys.flatMap((key): readonly PolicyInputs[] => {
-      const nodes = this.#nodes.get(key);
-      const node = winnerOf(nodes);
-      if (!nodes || !node) return [];
-      const disablesCaching = nodes.some((one) => one.disablesCaching);
-      if (!this.#isGrpc) return [{ key, settings: node.settings, disablesCaching }];
-      const { forwarding } = node;
-      // X-Trickster-Result is about the cache.
-      return Object.keys(forwarding).length > 0
-        ? [{ key, settings: { ...forwarding, resultHeader: 'hide' } }]
-        : [];
-    });
-  }
+/** Returns the winning policy of each of these targets, as it applies to routes of one kind. */
+function winnersAt(
+  keys: readonly string[],
+  policies: PoliciesByTarget,
+  isGrpc: boolean,
+): readonly PolicyInputs[] {
+  return keys.flatMap((key): readonly PolicyInputs[] => {
+    const nodes = policies.get(key);
+    const node = winnerOf(nodes);
+    if (!nodes || !node) return [];
+    const disablesCaching = nodes.some((one) => one.disablesCaching);
+    if (!isGrpc) return [{ key, settings: node.settings, disablesCaching }];
+    const { forwarding } = node;
+    // X-Trickster-Result is about the cache.
+    return Object.keys(forwarding).length > 0
+      ? [{ key, settings: { ...forwarding, resultHeader: 'hide' } }]
+      : [];
+  });
 }
 
 /** The settings of a class for all its routes, and for those whose backend is a time series database. */

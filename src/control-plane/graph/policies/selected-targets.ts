@@ -3,6 +3,7 @@
 import { aboutField, type Message, messageText } from '../../../shared/causes/problem-message.js';
 import { changedKeys } from '../../../shared/util/collections/differences.js';
 import { updateMap } from '../../../shared/util/collections/versioned-map.js';
+import { perObject } from '../../../shared/util/lazy.js';
 import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
 import { parentRefsOf } from '../../apis/gateway/default-gateways.js';
 import type { KubernetesObject } from '../../apis/meta.js';
@@ -72,15 +73,9 @@ function unmatchedSelectorsOf(
   );
 }
 
-const indexes = new WeakMap<object, ReadonlyMap<string | undefined, readonly KubernetesObject[]>>();
-
-function byNamespace(
-  objects: ReadonlyMap<string, KubernetesObject>,
-): ReadonlyMap<string | undefined, readonly KubernetesObject[]> {
-  const index = indexes.get(objects) ?? Map.groupBy(objects.values(), ({ metadata }) => metadata.namespace);
-  indexes.set(objects, index);
-  return index;
-}
+const byNamespace = perObject((objects: ReadonlyMap<string, KubernetesObject>) =>
+  Map.groupBy(objects.values(), ({ metadata }) => metadata.namespace),
+);
 
 /** Adds the selected objects to the `targetRefs` of policies. A policy keeps its identity while its targets do. */
 export class SelectedTargets {

@@ -34,27 +34,29 @@ export function field<P extends Path>(path: P, reader: Reader<ValueAt<P>>): Sett
   };
 }
 
-export function duration(toSettings: (ms: number) => CacheSettings): Reader<string> {
+type SettingOfType<T> = {
+  [Name in keyof CacheSettings]-?: T extends CacheSettings[Name] ? Name : never;
+}[keyof CacheSettings];
+
+export function duration(setting: SettingOfType<number>): Reader<string> {
   return (text) => {
     const ms = parseDuration(text);
-    return ms === undefined ? `"${text}" is not a duration with a unit` : toSettings(ms);
+    return ms === undefined ? `"${text}" is not a duration with a unit` : { [setting]: ms };
   };
 }
 
 export function edits(
-  toSettings: (edits: readonly HeaderOperation[]) => CacheSettings,
+  setting: SettingOfType<readonly HeaderOperation[]>,
 ): Reader<Readonly<Record<string, string>>> {
-  return (map) => findBadEdit(map) ?? toSettings(toEdits(map));
+  return (map) => findBadEdit(map) ?? { [setting]: toEdits(map) };
 }
 
 /** Names of header fields, in lower case. */
-export function headerNames(
-  toSettings: (names: readonly string[]) => CacheSettings,
-): Reader<readonly string[]> {
+export function headerNames(setting: SettingOfType<readonly string[]>): Reader<readonly string[]> {
   return (names) => {
     const bad = names.find((name) => !isFieldName(name));
     if (bad !== undefined) return `"${bad}" is not a valid header name`;
-    return toSettings(sortedOnce(names.map((name) => name.toLowerCase())));
+    return { [setting]: sortedOnce(names.map((name) => name.toLowerCase())) };
   };
 }
 

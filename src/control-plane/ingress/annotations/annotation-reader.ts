@@ -30,6 +30,10 @@ interface Severity {
   readonly isGuard?: boolean;
 }
 
+export const GUARD: Severity = { isGuard: true };
+
+type Bounds = Partial<Record<'min' | 'max', number>>;
+
 /** The values that apply where an Ingress has no annotation. */
 interface AnnotationDefaults {
   /** `namespace/name` of a ConfigMap. */
@@ -102,10 +106,7 @@ export class AnnotationReader {
    * Returns the value only if it matches `form`, so that no unchecked text reaches a header or a URL. `what` describes
    * the form in the error message.
    */
-  matching(
-    name: string,
-    { form, what, ...severity }: Severity & { readonly form: RegExp; readonly what: string },
-  ): string | undefined {
+  matching(name: string, form: RegExp, what: string, severity?: Severity): string | undefined {
     const text = this.text(name);
     if (text === undefined || form.test(text)) return text;
     this.refuse(name, `"${text}" is not a valid ${what}`, severity);
@@ -130,11 +131,7 @@ export class AnnotationReader {
 
   integer(
     name: string,
-    {
-      min = 0,
-      max = Number.MAX_SAFE_INTEGER,
-      ...severity
-    }: Severity & { readonly min?: number; readonly max?: number } = {},
+    { min = 0, max = Number.MAX_SAFE_INTEGER, ...severity }: Severity & Bounds = {},
   ): number | undefined {
     const text = this.text(name);
     if (text === undefined) return undefined;

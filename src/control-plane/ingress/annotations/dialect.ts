@@ -1,3 +1,4 @@
+import type { NamespacedName } from '../../../shared/formats/object-keys.js';
 import type { Ingress } from '../../apis/ingress/ingress.js';
 import type { ConfiguredNames } from '../../graph/nodes/class-parameters.js';
 import type { NginxDefaults } from '../nginx-defaults.js';
@@ -15,8 +16,8 @@ export interface Dialect {
 
 type FeatureReader = (
   annotations: AnnotationReader,
-  ingress: Ingress,
   context: ReadingContext,
+  ingress: Ingress,
 ) => IngressFeatures;
 
 /** What the annotations of one Ingress can refer to. */
@@ -26,11 +27,7 @@ export interface ReadingContext {
   readonly settings: IngressSettings;
   readonly configMaps: ConfigMaps;
   /** Whether the Ingress may use an object of another namespace. */
-  readonly mayReference: (target: {
-    readonly kind: string;
-    readonly namespace: string;
-    readonly name: string;
-  }) => boolean;
+  readonly mayReference: (target: NamespacedName & { readonly kind: string }) => boolean;
   /** Absent if no ingress-nginx ConfigMap is configured. */
   readonly nginx?: NginxDefaults | undefined;
   /** Absent if the configuration file is not known. */

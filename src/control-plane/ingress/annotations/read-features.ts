@@ -79,7 +79,7 @@ function readDialect(
   context: ReadingContext,
 ): readonly IngressFeatures[] {
   return [
-    ...readers.map((read) => read(annotations, ingress, context)),
+    ...readers.map((read) => read(annotations, context, ingress)),
     { problems: annotations.problems() },
   ];
 }

@@ -191,13 +191,8 @@ export function migrateIngresses(input: ClusterSnapshot, settings: MigrationSett
   };
 }
 
-function factsOf({
-  ingress,
-  className,
-  supportsNginx,
-  wasServedByNginx,
-  features: { traffic },
-}: ClaimedIngress): Omit<MigratedIngress, 'routes' | 'findings' | 'differences'> {
+function factsOf({ ingress, className, supportsNginx, wasServedByNginx, features }: ClaimedIngress) {
+  const { traffic } = features;
   const isProtected = (traffic?.authentication ?? traffic?.ipACL?.allow) !== undefined;
   return { ingress, className, supportsNginx, wasServedByNginx, isProtected };
 }

@@ -49,20 +49,11 @@ export class MissingAuthorities {
     );
     return [...new Set(keys)].flatMap((key): readonly Finding[] => {
       if (this.#has(key)) return [];
-      const wanted = `needs Secret ${key} with a ca.crt`;
-      return [
-        this.#areKnown
-          ? {
-              what: ANNOTATION,
-              message: `${wanted}, which does not exist, so every request is refused: create it and migrate again`,
-              effect: 'closed',
-            }
-          : {
-              what: ANNOTATION,
-              message: `${wanted}: create it before you apply the Gateway, or the Gateway may serve no HTTPS at all`,
-              effect: 'none',
-            },
-      ];
+      const advice = this.#areKnown
+        ? ', which does not exist, so every request is refused: create it and migrate again'
+        : ': create it before you apply the Gateway, or the Gateway may serve no HTTPS at all';
+      const message = `needs Secret ${key} with a ca.crt${advice}`;
+      return [{ what: ANNOTATION, message, effect: this.#areKnown ? 'closed' : 'none' }];
     });
   }
 

@@ -1,10 +1,8 @@
 import { hash } from 'node:crypto';
 
 import type { IngressPath } from '../../apis/ingress/ingress.js';
-import { keyOf } from '../../apis/meta.js';
-import { compareAge, createdAtOf } from '../../graph/conflicts/precedence.js';
+import { compareObjectAge } from '../../graph/conflicts/precedence.js';
 import { GenerationCache } from '../../graph/memory/memo.js';
-import type { Aged } from '../../graph/conflicts/aged.js';
 import type { ServerSnippet } from '../../snippets/compile-snippets.js';
 import { type Directive, printDirectives, toDirective } from '../../snippets/parse-directives.js';
 import { ServerSource } from '../../snippets/server-source.js';
@@ -102,7 +100,7 @@ function sharedHosts(members: readonly ServedIngress[], sourceOf: SourceOf): Rea
   const locations = members.flatMap((member) => member.hosts.map((host) => ({ member, host })));
   return new Map(
     [...Map.groupBy(locations, ({ member, host }) => hostKey(member, host))].flatMap(([key, all]) => {
-      const ordered = all.toSorted((a, b) => compareAge(agedOf(a.member), agedOf(b.member)));
+      const ordered = all.toSorted((a, b) => compareObjectAge(a.member.ingress, b.member.ingress));
       const owner = ordered[0]?.member.ingress.metadata.namespace;
       const host = shareHost(
         ordered.filter(({ member }) => member.ingress.metadata.namespace === owner),
@@ -214,8 +212,4 @@ function serversOf(
   ].flatMap(([head, ...rest]) =>
     head ? [{ ...head, hostnames: [head, ...rest].flatMap(({ hostnames }) => hostnames) }] : [],
   );
-}
-
-function agedOf({ ingress }: ServedIngress): Aged {
-  return { id: keyOf(ingress), createdAt: createdAtOf(ingress) };
 }

@@ -2,7 +2,7 @@ import { changedKeys } from '../../../../shared/util/collections/differences.js'
 import { shareStructure } from '../../../../shared/util/collections/share-structure.js';
 import { updateMap } from '../../../../shared/util/collections/versioned-map.js';
 import type { ClassParameters } from '../../nodes/class-parameters.js';
-import type { BackendNode } from '../../nodes/http-rule.js';
+import type { RuleNode } from '../../nodes/http-rule.js';
 import type { ResolvedRoute, RouteNode } from '../../nodes/route.js';
 import type { BackendTarget, ResolvedBackend } from '../../references/resolved-backend.js';
 import { type Affected, AffectedRoutes, type KeySet, type RulesByGateway } from '../affected-routes.js';
@@ -119,11 +119,7 @@ function applyToRoute(
   return rules.length + reached.size === 0 ? undefined : { rules, reached: [...reached] };
 }
 
-interface AffectedRule {
-  readonly index: number;
-  readonly name?: string;
-  readonly backends: readonly BackendNode[];
-}
+type AffectedRule = Pick<RuleNode<unknown, unknown>, 'index' | 'name' | 'backends'>;
 
 function rulesOf({ rules }: RouteNode): readonly AffectedRule[] {
   return 'backends' in rules ? [{ index: 0, backends: rules.backends }] : rules.rules;

@@ -17,7 +17,7 @@ import { routeConditions } from '../../conditions/route.js';
 import type { Rows } from '../../context.js';
 import type { Tables } from '../../memory/lookup.js';
 import { StableValues } from '../../memory/memo.js';
-import type { FilterNode } from '../../nodes/http-rule.js';
+import type { RuleNode } from '../../nodes/http-rule.js';
 import type { ListenerNode } from '../../nodes/listener-node.js';
 import { parentOf } from '../../nodes/listener-set.js';
 import type { ResolvedRoute, RouteNode } from '../../nodes/route.js';
@@ -214,11 +214,7 @@ function closeOnListener(
     return restrictions.slice(0, 1).map((one) => ({ listener, index: 0, reason: describe(one, route) }));
   if (authenticatorName !== undefined || listener.filters?.some(isExternalAuth) === true) return [];
 
-  const rules: readonly {
-    readonly index: number;
-    readonly name?: string;
-    readonly filters: readonly FilterNode[];
-  }[] = route.rules.rules;
+  const rules: readonly RuleNode<unknown, unknown>[] = route.rules.rules;
   const names = new Set(rules.map(({ name }) => name));
   return rules.flatMap(({ index, name, filters }) => {
     const own = policiesAt(route.key, { listener, index }, policies);

@@ -1,6 +1,7 @@
 /** Finds the objects that the policies of other implementations target, by name or by selector. */
 
 import { sortedBy } from '../../../../shared/util/collections/collections.js';
+import { perObject } from '../../../../shared/util/lazy.js';
 import type { ClusterSnapshot } from '../../../apis/cluster-snapshot.js';
 import {
   type ForeignPolicy,
@@ -44,26 +45,17 @@ export function foreignAttachments(
   cluster: ClusterSnapshot,
   isServed: (gateway: string) => boolean = () => false,
 ): ReadonlyMap<string, readonly ForeignAttachment[]> {
-  const indexes = new Map<string, ReadonlyMap<string, readonly KubernetesObject[]>>();
-  const candidatesOf = (
-    kind: (typeof SELECTABLE_KINDS)[number],
-    namespace: string,
-  ): readonly KubernetesObject[] => {
-    const index =
-      indexes.get(kind) ??
-      Map.groupBy<string, KubernetesObject>(
-        cluster[kind].values(),
-        ({ metadata }) => metadata.namespace ?? '',
-      );
-    indexes.set(kind, index);
-    return index.get(namespace) ?? [];
-  };
+  const byNamespace = perObject((objects: ReadonlyMap<string, KubernetesObject>) =>
+    Map.groupBy(objects.values(), ({ metadata }) => metadata.namespace ?? ''),
+  );
   const found = sortedBy(cluster.foreignPolicies ?? [], describeForeignPolicy).flatMap((policy) => {
     const { namespace } = policy.metadata;
     const selected = policy.targetSelectors.flatMap((target) => {
       const kind = SELECTABLE_KINDS.find((one) => one === target.kind);
       if (!kind) return [];
-      const candidates = target.namespaces ? [...cluster[kind].values()] : candidatesOf(kind, namespace);
+      const candidates = target.namespaces
+        ? [...cluster[kind].values()]
+        : (byNamespace(cluster[kind]).get(namespace) ?? []);
       return candidates.filter((object) => isSelected(object, target, policy, cluster));
     });
     return [

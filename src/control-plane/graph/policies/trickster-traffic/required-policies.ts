@@ -8,7 +8,7 @@ import type { List } from '../../../../shared/util/collections/list.js';
 import { ingressOfRoute } from '../../../apis/ingress/implied-names.js';
 import { DELETED_ROUTE } from '../../../apis/source-gaps.js';
 import { routeConditions } from '../../conditions/route.js';
-import type { FilterNode } from '../../nodes/http-rule.js';
+import type { RuleNode } from '../../nodes/http-rule.js';
 import type { ResolvedRoute, RouteNode } from '../../nodes/route.js';
 import { isRequiredPolicyRef } from '../../references/filter-ref.js';
 import type { Policies } from '../policies.js';
@@ -46,14 +46,9 @@ export class RequiredPolicies {
     this.#follow(input.routes);
     const closed = [...this.#requiring.values()].flatMap((requiring) => {
       const closures = closuresOf(requiring, input.policies);
-      return closures.length > 0
-        ? [
-            {
-              resolved: withConditions(requiring.resolved, closures, routeConditions.requiredPolicyMissing),
-              closures,
-            },
-          ]
-        : [];
+      if (closures.length === 0) return [];
+      const resolved = withConditions(requiring.resolved, closures, routeConditions.requiredPolicyMissing);
+      return { resolved, closures };
     });
     return this.#closures.apply(input, closed);
   }
@@ -75,8 +70,7 @@ export class RequiredPolicies {
 
 function requirementsOf(route: RouteNode): readonly Requirement[] {
   if (route.kind !== 'HTTPRoute' && route.kind !== 'GRPCRoute') return [];
-  const rules: readonly { readonly index: number; readonly filters: readonly FilterNode[] }[] =
-    route.rules.rules;
+  const rules: readonly RuleNode<unknown, unknown>[] = route.rules.rules;
   return rules.flatMap(({ index, filters }) =>
     filters.flatMap(({ filter }, position) => {
       if (!isRequiredPolicyRef(filter)) return [];
@@ -92,16 +86,10 @@ function closuresOf({ resolved, requirements }: RequiringRoute, policies: Polici
   const listeners = resolved.parents.flatMap(({ attached }) => attached.map(({ listener }) => listener));
   return listeners.flatMap((listener) =>
     requirements.flatMap(({ index, id, field }) => {
-      if (id.endsWith(`/${DELETED_ROUTE}`))
-        return [
-          {
-            listener,
-            index,
-            reason: detailed(`${DELETED_ROUTE} its removal waits until all sources are current`, {
-              id: 'RouteDeleted',
-            }),
-          },
-        ];
+      if (id.endsWith(`/${DELETED_ROUTE}`)) {
+        const cause = `${DELETED_ROUTE} its removal waits until all sources are current`;
+        return [{ listener, index, reason: detailed(cause, { id: 'RouteDeleted' }) }];
+      }
       const policy = policiesAt(resolved.route.key, { listener, index }, policies).find(
         (one) => one.id === id,
       );

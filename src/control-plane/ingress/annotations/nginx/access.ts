@@ -1,6 +1,6 @@
 import type { Ingress } from '../../../apis/ingress/index.js';
 import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
-import type { AnnotationReader } from '../annotation-reader.js';
+import { type AnnotationReader, GUARD } from '../annotation-reader.js';
 import type { ReadingContext } from '../dialect.js';
 import type { IngressFeatures } from '../ingress-features.js';
 import { readAddresses } from './addresses.js';
@@ -20,10 +20,10 @@ type Spec = TricksterTrafficPolicy['spec'];
  */
 export function readAccess(
   annotations: AnnotationReader,
-  ingress: Ingress,
   context: ReadingContext,
+  ingress: Ingress,
 ): IngressFeatures {
-  const satisfy = annotations.oneOf('satisfy', ['all', 'any'], { isGuard: true }) ?? 'all';
+  const satisfy = annotations.oneOf('satisfy', ['all', 'any'], GUARD) ?? 'all';
   const passwords = readPasswords(annotations, context);
   const external = readExternalAuth(annotations, ingress, context);
   const ipACL = readAddresses(annotations);
@@ -69,8 +69,6 @@ function isRequestedWith(satisfy: 'all' | 'any', { allow }: NonNullable<Spec['ip
 
 type Authentication = NonNullable<TricksterTrafficPolicy['spec']['authentication']>;
 
-const GUARD = { isGuard: true } as const;
-
 /** `auth-type`, `auth-secret`, `auth-secret-type` and `auth-realm`. */
 function readPasswords(
   annotations: AnnotationReader,
@@ -79,7 +77,7 @@ function readPasswords(
   const type = annotations.oneOf('auth-type', ['basic', 'digest'], GUARD);
   // The format is detected from the Secret: an htpasswd file is under the key `auth`.
   annotations.oneOf('auth-secret-type', ['auth-file', 'auth-map'], GUARD);
-  const realm = annotations.matching('auth-realm', { form: /^[ -~]{1,256}$/, what: 'realm' });
+  const realm = annotations.matching('auth-realm', /^[ -~]{1,256}$/, 'realm');
   const secret = readSecretName(annotations, 'auth-secret', context);
   if (type === undefined) {
     if (secret !== undefined)

@@ -1,6 +1,6 @@
 import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
 import { parseIpRange } from '../../../../shared/formats/network/ip-range.js';
-import type { AnnotationReader } from '../annotation-reader.js';
+import { type AnnotationReader, GUARD } from '../annotation-reader.js';
 
 /**
  * `allowlist-source-range`, `denylist-source-range`, and `block-cidrs` of the ConfigMap. Denying wins over allowing.
@@ -26,6 +26,6 @@ export function readNetworks(annotations: AnnotationReader, name: string): reado
   const values = annotations.list(name);
   const bad = values?.find((value) => !parseIpRange(value));
   if (bad === undefined) return values;
-  annotations.refuse(name, `"${bad}" is not an IP address or CIDR`, { isGuard: true });
+  annotations.refuse(name, `"${bad}" is not an IP address or CIDR`, GUARD);
   return undefined;
 }

@@ -1,4 +1,3 @@
-import type { Ingress } from '../../../apis/ingress/index.js';
 import type { BackendsSpec } from '../../../apis/policy/traffic/backends.js';
 import { HTTPS_ONLY } from '../../../graph/policies/backend-tls-options.js';
 import type { AnnotationReader } from '../annotation-reader.js';
@@ -15,11 +14,7 @@ import { mayRewrite } from './rewrite.js';
  * // in:  backend-protocol: GRPC
  * // out: traffic.backends.protocol: 'http2'
  */
-export function readBackendProtocol(
-  annotations: AnnotationReader,
-  _ingress: Ingress,
-  context: ReadingContext,
-): IngressFeatures {
+export function readBackendProtocol(annotations: AnnotationReader, context: ReadingContext): IngressFeatures {
   const protocol = annotations.text('backend-protocol')?.toUpperCase() ?? 'HTTP';
   const backendTls = readBackendTls(annotations, context);
   annotations.ignore('fastcgi-index', 'fastcgi-params-configmap');
@@ -54,10 +49,7 @@ function readBackendTls(annotations: AnnotationReader, context: ReadingContext):
   annotations.ignore('proxy-ssl-server-name');
   annotations.unsupported('proxy-ssl-verify-depth', 'has no effect: chains of any length are verified');
   const secret = readSecretName(annotations, 'proxy-ssl-secret', context);
-  const serverName = annotations.matching('proxy-ssl-name', {
-    form: /^[A-Za-z0-9.-]+$/,
-    what: 'server name',
-  });
+  const serverName = annotations.matching('proxy-ssl-name', /^[A-Za-z0-9.-]+$/, 'server name');
   const wantsProof = annotations.oneOf('proxy-ssl-verify', ['on', 'off']) === 'on';
   if (wantsProof && secret === undefined)
     annotations.refuse(
@@ -93,7 +85,7 @@ function readFastCgi(
   annotations: AnnotationReader,
   context: ReadingContext,
 ): NonNullable<BackendsSpec['fastCGI']> {
-  const index = annotations.matching('fastcgi-index', { form: /^\w[\w.-]*$/, what: 'file name' });
+  const index = annotations.matching('fastcgi-index', /^\w[\w.-]*$/, 'file name');
 
   // nginx's `$request_uri` is the URI before rewrites. Applications behind one script route by it.
   const isRewritten = mayRewrite(annotations);

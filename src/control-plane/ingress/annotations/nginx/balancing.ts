@@ -1,4 +1,3 @@
-import type { Ingress } from '../../../apis/ingress/ingress.js';
 import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
 import type { AnnotationReader } from '../annotation-reader.js';
 import type { ReadingContext } from '../dialect.js';
@@ -21,8 +20,7 @@ export function readAffinity(annotations: AnnotationReader): IngressFeatures {
   const isOn = annotations.oneOf('affinity', ['cookie']) !== undefined;
   // These two have no effect: a client always stays on its endpoint until that endpoint is gone.
   annotations.ignore('affinity-mode', 'session-cookie-change-on-failure');
-  const name =
-    annotations.matching('session-cookie-name', { form: TOKEN, what: 'cookie name' }) ?? 'INGRESSCOOKIE';
+  const name = annotations.matching('session-cookie-name', TOKEN, 'cookie name') ?? 'INGRESSCOOKIE';
   const expires = annotations.integer('session-cookie-expires');
   const seconds = annotations.integer('session-cookie-max-age') ?? expires;
   const sessionCookie = readAttributes(annotations);
@@ -38,11 +36,8 @@ export function readAffinity(annotations: AnnotationReader): IngressFeatures {
 }
 
 function readAttributes(annotations: AnnotationReader): SessionCookie {
-  const path = annotations.matching('session-cookie-path', { form: /^\/[!-:<-~]*$/, what: 'path' });
-  const domain = annotations.matching('session-cookie-domain', {
-    form: /^\.?[A-Za-z0-9.-]+$/,
-    what: 'domain',
-  });
+  const path = annotations.matching('session-cookie-path', /^\/[!-:<-~]*$/, 'path');
+  const domain = annotations.matching('session-cookie-domain', /^\.?[A-Za-z0-9.-]+$/, 'domain');
   const secure = annotations.flag('session-cookie-secure');
   const sameSite = annotations.text('session-cookie-samesite');
   const known = SAME_SITES.find((one) => one.toLowerCase() === sameSite?.toLowerCase());
@@ -69,11 +64,7 @@ type Balancing = NonNullable<NonNullable<TricksterTrafficPolicy['spec']['backend
  * // in:  upstream-hash-by: $request_uri
  * // out: traffic.backends.balancing: { algorithm: 'hrw', key: 'uri' }
  */
-export function readBalancing(
-  annotations: AnnotationReader,
-  _ingress: Ingress,
-  { settings }: ReadingContext,
-): IngressFeatures {
+export function readBalancing(annotations: AnnotationReader, { settings }: ReadingContext): IngressFeatures {
   const algorithm = annotations.oneOf('load-balance', ['round_robin', 'ewma']);
   const balancing =
     readHash(annotations, settings.isConverting === true) ??

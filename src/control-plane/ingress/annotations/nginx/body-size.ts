@@ -1,4 +1,3 @@
-import type { Ingress } from '../../../apis/ingress/ingress.js';
 import type { AnnotationReader } from '../annotation-reader.js';
 import type { ReadingContext } from '../dialect.js';
 import type { IngressFeatures } from '../ingress-features.js';
@@ -14,11 +13,7 @@ const POWERS = { '': 0, k: 1, m: 2, g: 3 } as const;
  * // in:  proxy-body-size: 8m
  * // out: traffic.requestBody.maxSize: '8388608'
  */
-export function readBodySize(
-  annotations: AnnotationReader,
-  _ingress: Ingress,
-  { settings }: ReadingContext,
-): IngressFeatures {
+export function readBodySize(annotations: AnnotationReader, { settings }: ReadingContext): IngressFeatures {
   const text = annotations.text('proxy-body-size');
   if (text === undefined) return settings.nginxStrict === true ? limitTo(DEFAULT_BYTES) : {};
   const bytes = parseNginxSize(text);

@@ -45,8 +45,5 @@ function readHeader(annotations: AnnotationReader): CanaryFeatures['header'] {
 }
 
 function readToken(annotations: AnnotationReader, annotation: string): string | undefined {
-  const name = annotations.text(annotation);
-  if (name === undefined || /^[A-Za-z0-9!#$%&'*+.^_|~-]+$/.test(name)) return name;
-  annotations.refuse(annotation, `"${name}" is not a valid header or cookie name`);
-  return undefined;
+  return annotations.matching(annotation, /^[A-Za-z0-9!#$%&'*+.^_|~-]+$/, 'header or cookie name');
 }

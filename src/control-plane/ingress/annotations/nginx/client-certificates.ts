@@ -1,4 +1,3 @@
-import type { Ingress } from '../../../apis/ingress/index.js';
 import type { AnnotationReader } from '../annotation-reader.js';
 import type { ReadingContext } from '../dialect.js';
 import type { ClientCertificateFeatures, IngressFeatures } from '../ingress-features.js';
@@ -35,7 +34,6 @@ const NO_CERTIFICATE_REQUESTED: IngressFeatures = {
  */
 export function readClientCertificates(
   annotations: AnnotationReader,
-  _ingress: Ingress,
   context: ReadingContext,
 ): IngressFeatures {
   const isWanted = annotations.text('auth-tls-secret') !== undefined;
@@ -75,19 +73,13 @@ function requirementOf(mode: string, commonName: string | undefined): ClientCert
 
 function readDetails(annotations: AnnotationReader): ClientCertificateRequirement {
   const intermediates = annotations.integer('auth-tls-verify-depth', { max: 100 }) ?? 1;
-  return { intermediates, headers: readHeaders(annotations), ...readErrorPage(annotations) };
-}
-
-function readHeaders(annotations: AnnotationReader): NonNullable<ClientCertificateRequirement['headers']> {
   const isPassedOn = annotations.flag('auth-tls-pass-certificate-to-upstream') === true;
-  return { ...HEADERS, ...(isPassedOn && { certificate: 'ssl-client-cert' }) };
-}
-
-/** The URL must be absolute, because refused clients could not open a page on the same host. */
-function readErrorPage(annotations: AnnotationReader): Pick<ClientCertificateRequirement, 'refusalURL'> {
-  const refusalURL = annotations.matching('auth-tls-error-page', {
-    form: /^https?:\/\/[!-#%-~]{1,2000}$/,
-    what: 'absolute URL without variables, so refused clients get 400',
-  });
-  return refusalURL === undefined ? {} : { refusalURL };
+  const headers = { ...HEADERS, ...(isPassedOn && { certificate: 'ssl-client-cert' }) };
+  // The URL must be absolute, because refused clients could not open a page on the same host.
+  const refusalURL = annotations.matching(
+    'auth-tls-error-page',
+    /^https?:\/\/[!-#%-~]{1,2000}$/,
+    'absolute URL without variables, so refused clients get 400',
+  );
+  return { intermediates, headers, ...(refusalURL !== undefined && { refusalURL }) };
 }

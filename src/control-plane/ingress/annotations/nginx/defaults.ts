@@ -1,5 +1,4 @@
 import { STRICT_REWRITES } from '../../../../shared/ir/snippet.js';
-import type { Ingress } from '../../../apis/ingress/ingress.js';
 import { type Directive, toDirective } from '../../../snippets/parse-directives.js';
 import { type AnnotationReader, readFlag } from '../annotation-reader.js';
 import type { ReadingContext } from '../dialect.js';
@@ -84,7 +83,6 @@ function strictSnippet(annotations: AnnotationReader): string {
  */
 export function readDefaults(
   annotations: AnnotationReader,
-  _ingress: Ingress,
   { nginx, settings }: ReadingContext,
 ): IngressFeatures {
   if (nginx && !nginx.values)
@@ -138,7 +136,6 @@ export function readDefaults(
  */
 export function readUnmatchedPaths(
   _annotations: AnnotationReader,
-  _ingress: Ingress,
   { nginx, settings }: ReadingContext,
 ): IngressFeatures {
   if (settings.nginxStrict !== true || settings.isConverting === true) return {};

@@ -2,7 +2,7 @@ import type { Ingress } from '../../../apis/ingress/index.js';
 import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
 import { overwrittenHeaders } from '../../../snippets/directive-kinds.js';
 import { toDirective } from '../../../snippets/parse-directives.js';
-import type { AnnotationReader } from '../annotation-reader.js';
+import { type AnnotationReader, GUARD } from '../annotation-reader.js';
 import type { ReadingContext } from '../dialect.js';
 import type { IngressFeatures, SnippetPart } from '../ingress-features.js';
 import { readConfigMapData } from './references.js';
@@ -39,7 +39,7 @@ function readAuthUrl(annotations: AnnotationReader, context: ReadingContext): Au
   annotations.refuse(
     'auth-url',
     `"${text}" is not a supported URL: use http:// or https:// with a fixed host or $host`,
-    { isGuard: true },
+    GUARD,
   );
   return undefined;
 }
@@ -89,7 +89,6 @@ export interface ExternalAuth {
   readonly features: Pick<IngressFeatures, 'authPath' | 'grantedAuthService' | 'snippets'>;
 }
 
-const GUARD = { isGuard: true } as const;
 const HEADER = /^[A-Za-z0-9_-]+$/;
 
 /** The headers that ingress-nginx sends to an authentication service, in addition to the gateway's own. */
@@ -119,7 +118,7 @@ export function readExternalAuth(
     'auth-keepalive-timeout',
     'auth-always-set-cookie',
   );
-  const method = annotations.matching('auth-method', { form: /^[A-Za-z]{1,16}$/, what: 'method', ...GUARD });
+  const method = annotations.matching('auth-method', /^[A-Za-z]{1,16}$/, 'method', GUARD);
   const responseHeaders = annotations.list('auth-response-headers');
   const signIn = readSignIn(annotations, context);
   const cache = readAuthCache(annotations, ingress);
@@ -209,10 +208,7 @@ function readSignIn(
   annotations: AnnotationReader,
   { settings }: ReadingContext,
 ): { readonly url: string; readonly parameter?: string } | undefined {
-  const parameter = annotations.matching('auth-signin-redirect-param', {
-    form: /^[A-Za-z0-9_-]+$/,
-    what: 'parameter name',
-  });
+  const parameter = annotations.matching('auth-signin-redirect-param', /^[A-Za-z0-9_-]+$/, 'parameter name');
   const text = annotations.text('auth-signin');
   if (text === undefined) return undefined;
   const url = PLACEHOLDERS.reduce((known, [variable, name]) => known.replace(variable, name), text)
@@ -240,9 +236,7 @@ function withReturnUrl(url: string, parameter = 'rd'): string {
   return isImplied ? url : `${url}${url.includes('?') ? '&' : '?'}${parameter}={url}`;
 }
 
-type Cache = NonNullable<
-  NonNullable<NonNullable<TricksterTrafficPolicy['spec']['authentication']>['service']>['cache']
->;
+type Cache = NonNullable<Service['cache']>;
 
 /** `auth-cache-key` and `auth-cache-duration`. If either is invalid, no decision is cached. */
 function readAuthCache(annotations: AnnotationReader, ingress: Ingress): Cache | undefined {

@@ -6,7 +6,7 @@ import {
 } from '../../../../shared/formats/seclang/restrict-rules.js';
 import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
 import { parseDirectives } from '../../../snippets/parse-directives.js';
-import { type AnnotationReader, readFlag } from '../annotation-reader.js';
+import { type AnnotationReader, GUARD, readFlag } from '../annotation-reader.js';
 import type { IngressFeatures } from '../ingress-features.js';
 
 type WafSpec = NonNullable<TricksterTrafficPolicy['spec']['waf']>;
@@ -46,8 +46,7 @@ export function readFirewall(annotations: AnnotationReader): IngressFeatures {
   // Every finding is logged with the request's X-Request-ID.
   annotations.ignore('modsecurity-transaction-id', 'enable-owasp-modsecurity-crs');
   const { snippets, settings } = readSources(annotations);
-  if (annotations.flag('enable-modsecurity', { isGuard: true }) !== true || isTurnedOff(annotations))
-    return {};
+  if (annotations.flag('enable-modsecurity', GUARD) !== true || isTurnedOff(annotations)) return {};
   const isGuard = snippets.some(mayBlock);
   const rules = readSnippets(annotations, snippets, settings, isGuard);
   if (rules === undefined || (rules === '' && !settings.hasCoreRuleSet && settings.engine !== 'on'))

@@ -1,8 +1,7 @@
 import { escapeRegex } from '../../../../shared/util/text/format-text.js';
 import type { Cors, HttpMethod } from '../../../apis/gateway/http-filter.js';
-import type { Ingress } from '../../../apis/ingress/index.js';
 import { toDirective } from '../../../snippets/parse-directives.js';
-import type { AnnotationReader } from '../annotation-reader.js';
+import { type AnnotationReader, GUARD } from '../annotation-reader.js';
 import type { ReadingContext } from '../dialect.js';
 import type { IngressFeatures } from '../ingress-features.js';
 import { ROUTE_VARIABLE } from './request-variables.js';
@@ -105,11 +104,7 @@ const HOST = /^[A-Za-z0-9.:_${}-]+$/;
  * // in:  upstream-vhost: b.test
  * // out: filters: a RequestHeaderModifier that sets Host to b.test
  */
-export function readHeaders(
-  annotations: AnnotationReader,
-  _ingress: Ingress,
-  context: ReadingContext,
-): IngressFeatures {
+export function readHeaders(annotations: AnnotationReader, context: ReadingContext): IngressFeatures {
   const set = customHeaders(annotations, context);
   const { filters = [], ...others } = readUpstreamHost(annotations);
   const forResponses = { type: 'ResponseHeaderModifier', responseHeaderModifier: { set } } as const;
@@ -117,12 +112,8 @@ export function readHeaders(
 }
 
 function readUpstreamHost(annotations: AnnotationReader): IngressFeatures {
-  const host = annotations.text('upstream-vhost');
+  const host = annotations.matching('upstream-vhost', HOST, 'host');
   if (host === undefined) return {};
-  if (!HOST.test(host)) {
-    annotations.refuse('upstream-vhost', `"${host}" is not a valid host`);
-    return {};
-  }
   if (host.replace(ROUTE_VARIABLE, '').includes('$')) {
     const directives = [toDirective('proxy_set_header', 'Host', host)];
     return {
@@ -146,8 +137,10 @@ function customHeaders(annotations: AnnotationReader, context: ReadingContext) {
   const bad = headers.find((header) => !NAME.test(header.name) || !VALUE.test(header.value));
 
   if (bad)
-    annotations.refuse('custom-headers', `has the header "${bad.name}", whose name or value is invalid`, {
-      isGuard: true,
-    });
+    annotations.refuse(
+      'custom-headers',
+      `has the header "${bad.name}", whose name or value is invalid`,
+      GUARD,
+    );
   return bad ? [] : headers;
 }

@@ -1,4 +1,3 @@
-import type { Ingress } from '../../../apis/ingress/ingress.js';
 import type { AnnotationReader } from '../annotation-reader.js';
 import type { ReadingContext } from '../dialect.js';
 import type { HostAlias, IngressFeatures } from '../ingress-features.js';
@@ -64,13 +63,9 @@ function literalDomainOf(pattern: string): string {
  */
 export function readDefaultBackend(
   annotations: AnnotationReader,
-  _ingress: Ingress,
   { namespace, settings: { defaultBackendService } }: ReadingContext,
 ): IngressFeatures {
-  const name = annotations.matching('default-backend', {
-    form: /^[a-z]([-a-z0-9]{0,61}[a-z0-9])?$/,
-    what: 'Service name',
-  });
+  const name = annotations.matching('default-backend', /^[a-z]([-a-z0-9]{0,61}[a-z0-9])?$/, 'Service name');
   const replacesBackends = annotations.flag('disable-proxy-intercept-errors') !== true;
   const statuses = readStatuses(annotations);
   if (name !== undefined)

@@ -1,16 +1,15 @@
 import { parseDuration } from '../../../../shared/util/text/duration.js';
 import { REFILL_MS, type WithRefillInterval } from '../../../apis/ingress/refill-interval.js';
 import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
-import type { AnnotationReader } from '../annotation-reader.js';
+import { type AnnotationReader, GUARD } from '../annotation-reader.js';
 import type { IngressFeatures } from '../ingress-features.js';
 import { readNetworks } from './addresses.js';
-import { printDuration } from './print-duration.js';
+import { MINUTE_MS, printDuration, SECOND_MS } from './print-duration.js';
 import { refusalStatusOf } from './refusal-status.js';
 import { requestKeyOf, variablesIn } from './request-variables.js';
 
 type RateLimit = NonNullable<TricksterTrafficPolicy['spec']['rateLimits']>[number];
 
-const GUARD = { isGuard: true } as const;
 const TOO_MANY_REQUESTS = 429;
 
 /** `global-rate-limit…`: a number of requests in a time window. */
@@ -55,9 +54,7 @@ function readKeys(annotations: AnnotationReader): readonly string[] | undefined 
 type Spec = TricksterTrafficPolicy['spec'];
 
 const DEFAULT_BURST = 5;
-const UNAVAILABLE = 503;
-const SECOND_MS = 1000;
-const MINUTE_MS = 60 * SECOND_MS;
+export const UNAVAILABLE = 503;
 
 /**
  * `limit-connections`, `limit-rps`, `limit-rpm`, `global-rate-limit` and `limit-rate`.

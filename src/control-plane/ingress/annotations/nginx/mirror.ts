@@ -1,5 +1,5 @@
-import type { Ingress } from '../../../apis/ingress/index.js';
 import type { AnnotationReader } from '../annotation-reader.js';
+import type { ReadingContext } from '../dialect.js';
 import type { IngressFeatures } from '../ingress-features.js';
 
 /** The supported form of `mirror-target`: a URL that ends with `$request_uri`. */
@@ -17,32 +17,29 @@ type Change = Pick<NonNullable<IngressFeatures['mirror']>, 'host' | 'withoutBody
  * // in:  mirror-target: https://copy.test$request_uri
  * // out: mirror: { url: 'https://copy.test' }
  */
-export function readMirror(annotations: AnnotationReader, ingress: Ingress): IngressFeatures {
+export function readMirror(annotations: AnnotationReader, { namespace }: ReadingContext): IngressFeatures {
   const withoutBody = annotations.oneOf('mirror-request-body', ['on', 'off']) === 'off';
-  const host = annotations.matching('mirror-host', {
-    form: /^[A-Za-z0-9.-]+(:[0-9]{1,5})?$/,
-    what: 'host',
-  });
+  const host = annotations.matching('mirror-host', /^[A-Za-z0-9.-]+(:[0-9]{1,5})?$/, 'host');
   const target = annotations.text('mirror-target');
   if (target === undefined) return {};
   const change = { ...(host !== undefined && { host }), ...(withoutBody && { withoutBody }) };
-  const features = copiesTo(target, change, ingress);
+  const features = copiesTo(target, change, namespace);
   if (features) return features;
   annotations.unsupported(
     'mirror-target',
-    `is not a supported URL, so no request is mirrored: use https://HOST$request_uri or http://SERVICE.${ingress.metadata.namespace}.svc.cluster.local$request_uri`,
+    `is not a supported URL, so no request is mirrored: use https://HOST$request_uri or http://SERVICE.${namespace}.svc.cluster.local$request_uri`,
   );
   return {};
 }
 
-function copiesTo(target: string, change: Change, { metadata }: Ingress): IngressFeatures | undefined {
+function copiesTo(target: string, change: Change, ingressNamespace: string): IngressFeatures | undefined {
   const { location, scheme, host = '', port = '80', path = '' } = TARGET.exec(target)?.groups ?? {};
   if (location === undefined) return undefined;
   const base = path.replace(/\/$/, '');
   if (scheme === 'https') return { mirror: { url: location + base, ...change } };
   const [, name, namespace] = SERVICE.exec(host) ?? [];
   if (name === undefined || base !== '') return undefined;
-  const isElsewhere = namespace !== metadata.namespace;
+  const isElsewhere = namespace !== ingressNamespace;
   return toService({ name, port: Number(port), ...(isElsewhere && { namespace }) }, change);
 }
 

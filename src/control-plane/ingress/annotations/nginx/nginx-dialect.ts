@@ -24,7 +24,7 @@ import { readTelemetry } from './telemetry.js';
 export const NGINX_DIALECT: Dialect = {
   prefix: 'nginx.ingress.kubernetes.io/',
   readers: [
-    (_annotations, _ingress, { settings }) => ({
+    (_annotations, { settings }) => ({
       nginxMode: settings.nginxStrict === true ? 'strict' : 'default',
     }),
     readAccess,

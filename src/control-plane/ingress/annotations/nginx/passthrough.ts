@@ -1,4 +1,3 @@
-import type { Ingress } from '../../../apis/ingress/ingress.js';
 import { hasAccessRestriction } from '../../../snippets/directive-kinds.js';
 import { type AnnotationReader, readFlag } from '../annotation-reader.js';
 import type { ReadingContext } from '../dialect.js';
@@ -36,7 +35,6 @@ export const PASSTHROUGH_FIX =
  */
 export function readTlsPassthrough(
   annotations: AnnotationReader,
-  _ingress: Ingress,
   { settings }: ReadingContext,
 ): IngressFeatures {
   if (annotations.flag('ssl-passthrough') !== true || settings.allowsPassthrough === false) return {};

@@ -1,5 +1,5 @@
-const SECOND_MS = 1000;
-const MINUTE_MS = 60 * SECOND_MS;
+export const SECOND_MS = 1000;
+export const MINUTE_MS = 60 * SECOND_MS;
 
 /** Prints a Gateway API duration, whose numbers are whole and have at most five digits. */
 export function printDuration(ms: number): string {

@@ -98,8 +98,8 @@ export function withoutQuery(path: string): string {
  */
 export function readHttpsRedirect(
   annotations: AnnotationReader,
-  ingress: Ingress,
   { settings }: ReadingContext,
+  ingress: Ingress,
 ): IngressFeatures {
   const redirects = annotations.flag('ssl-redirect') ?? true;
   const always = annotations.flag('force-ssl-redirect') ?? false;

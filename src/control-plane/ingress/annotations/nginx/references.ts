@@ -1,9 +1,8 @@
 import { absentObject, detailed } from '../../../../shared/causes/problem-message.js';
 import { copiedSecretName } from '../../copied-secrets.js';
-import type { AnnotationReader } from '../annotation-reader.js';
+import { type AnnotationReader, GUARD } from '../annotation-reader.js';
 import type { ReadingContext } from '../dialect.js';
 
-const GUARD = { isGuard: true } as const;
 const REFERENCE = /^(?:([a-z0-9-]{1,63})\/)?([a-z0-9][a-z0-9.-]{0,252})$/;
 
 /**
@@ -53,7 +52,7 @@ function readReference(
   kind: 'Secret' | 'ConfigMap',
   context: ReadingContext,
 ): { readonly namespace: string; readonly name: string } | undefined {
-  const text = annotations.matching(annotation, { form: REFERENCE, what: 'object name', ...GUARD });
+  const text = annotations.matching(annotation, REFERENCE, 'object name', GUARD);
   const [, namespace = context.namespace, name] = REFERENCE.exec(text ?? '') ?? [];
   if (name === undefined) return undefined;
   if (namespace === context.namespace || context.mayReference({ kind, namespace, name }))

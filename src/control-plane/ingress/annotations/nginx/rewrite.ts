@@ -95,8 +95,8 @@ const OTHER_VARIABLE = /\$(?![0-9])/;
  */
 export function readRewrite(
   annotations: AnnotationReader,
-  ingress: Ingress,
   { settings }: ReadingContext,
+  ingress: Ingress,
 ): IngressFeatures {
   const areRegex = annotations.flag('use-regex') ?? false;
   const prefix = annotations.text('x-forwarded-prefix');

@@ -8,15 +8,14 @@ import { assignedBy } from '../../../snippets/vocabulary.js';
 import { parseIpRange } from '../../../../shared/formats/network/ip-range.js';
 import type { AnnotationReader } from '../annotation-reader.js';
 import type { SnippetPart } from '../ingress-features.js';
-import { printDuration } from './print-duration.js';
+import { UNAVAILABLE } from './limits.js';
+import { printDuration, SECOND_MS } from './print-duration.js';
 import { refusalStatusOf } from './refusal-status.js';
 import { requestKeyOf, variablesIn } from './request-variables.js';
 
 type RateLimit = NonNullable<TricksterTrafficPolicy['spec']['rateLimits']>[number] & WithRefillInterval;
 type Counter = Pick<RateLimit, 'keys' | 'exceptAddresses'>;
 
-const UNAVAILABLE = 503;
-const SECOND_MS = 1000;
 /** The annotations for which ingress-nginx writes the same directive into every location. */
 const ANNOTATIONS = { limit_req: ['limit-rps', 'limit-rpm'], limit_conn: ['limit-connections'] } as const;
 

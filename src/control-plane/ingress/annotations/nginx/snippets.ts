@@ -1,4 +1,3 @@
-import type { Ingress } from '../../../apis/ingress/ingress.js';
 import { hasAccessRestriction } from '../../../snippets/directive-kinds.js';
 import {
   allDirectives,
@@ -25,11 +24,7 @@ const VARIABLE_DEFINITIONS = /^(map|geo|split_clients)$/;
  * // in:  configuration-snippet: "deny all;"
  * // out: snippets: [{ context: 'location', directives: [{ name: 'deny', words: ['all'], … }], … }]
  */
-export function readSnippets(
-  annotations: AnnotationReader,
-  _ingress: Ingress,
-  reading: ReadingContext,
-): IngressFeatures {
+export function readSnippets(annotations: AnnotationReader, reading: ReadingContext): IngressFeatures {
   const [http] = readSnippet(annotations, 'http-snippet', 'server', annotations.setting('http-snippet'));
   const global = (name: string, context: SnippetPart['context']) =>
     readSnippet(annotations, name, context, annotations.setting(name)).map((part) => ({

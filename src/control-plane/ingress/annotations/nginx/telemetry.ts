@@ -1,4 +1,3 @@
-import type { Ingress } from '../../../apis/ingress/ingress.js';
 import { type AnnotationReader, readFlag } from '../annotation-reader.js';
 import type { ReadingContext } from '../dialect.js';
 import type { IngressFeatures } from '../ingress-features.js';
@@ -10,11 +9,7 @@ import type { IngressFeatures } from '../ingress-features.js';
  * // in:  enable-access-log: "false"
  * // out: traffic.telemetry.accessLog: false
  */
-export function readTelemetry(
-  annotations: AnnotationReader,
-  _ingress: Ingress,
-  { settings }: ReadingContext,
-): IngressFeatures {
+export function readTelemetry(annotations: AnnotationReader, { settings }: ReadingContext): IngressFeatures {
   const isOff = (...names: readonly string[]): boolean =>
     names.map((name) => annotations.flag(name)).find((flag) => flag !== undefined) === false;
   const telemetry = {

@@ -1,5 +1,4 @@
 import { parseObject } from '../../../apis/validate.js';
-import type { Ingress } from '../../../apis/ingress/index.js';
 import type { AnnotationReader } from '../annotation-reader.js';
 import type { IngressFeatures } from '../ingress-features.js';
 import type { KnownNames, ReadingContext } from '../dialect.js';
@@ -46,11 +45,7 @@ const NAMES: Readonly<Partial<Record<string, keyof KnownNames>>> = {
  * // in:  max-ttl: 10m
  * // out: cache: { maxTTL: '10m' }
  */
-export function readCaching(
-  annotations: AnnotationReader,
-  _ingress: Ingress,
-  { names }: ReadingContext,
-): IngressFeatures {
+export function readCaching(annotations: AnnotationReader, { names }: ReadingContext): IngressFeatures {
   let cache: Partial<Spec> = {};
   for (const [name, read] of Object.entries(FIELDS)) {
     const text = annotations.text(name);

@@ -1,4 +1,4 @@
-import type { AnnotationReader } from '../annotation-reader.js';
+import { type AnnotationReader, GUARD } from '../annotation-reader.js';
 import type { Dialect } from '../dialect.js';
 import type { IngressFeatures } from '../ingress-features.js';
 import { readCaching } from './caching.js';
@@ -30,9 +30,7 @@ function readRequiredPolicies(annotations: AnnotationReader): IngressFeatures {
   if (!annotations.has('required-policies')) return {};
   const requiredPolicies = annotations.list('required-policies') ?? [];
   if (requiredPolicies.length === 0)
-    annotations.refuse('required-policies', 'names no policy: list one, or remove the annotation', {
-      isGuard: true,
-    });
+    annotations.refuse('required-policies', 'names no policy: list one, or remove the annotation', GUARD);
   return { requiredPolicies };
 }
 

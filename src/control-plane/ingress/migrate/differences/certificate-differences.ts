@@ -1,5 +1,5 @@
-import { compareText } from '../../../../shared/util/collections/collections.js';
-import { createdAtOf } from '../../../graph/conflicts/precedence.js';
+import { compareObjectAge } from '../../../graph/conflicts/precedence.js';
+import { namespaceOf } from '../../canary-tls.js';
 import type { ClaimedIngress } from '../../claimed-ingresses.js';
 import {
   type CertificatesByHost,
@@ -32,7 +32,7 @@ export class CertificateDifferences {
   ) {
     this.#members = members
       .filter(({ features }) => features.passesTls !== true)
-      .sort((a, b) => createdAtOf(a.ingress) - createdAtOf(b.ingress) || compareText(a.key, b.key));
+      .sort((a, b) => compareObjectAge(a.ingress, b.ingress));
     this.#hosts = hosts;
     this.#isStrict = settings.nginxStrict === true;
     this.#namesOf = namesOf;
@@ -157,8 +157,4 @@ export class CertificateDifferences {
 interface Source {
   readonly member: ClaimedIngress;
   readonly secret: string;
-}
-
-function namespaceOf({ ingress }: ClaimedIngress): string {
-  return ingress.metadata.namespace;
 }

@@ -2,6 +2,7 @@
  * Finds the differences from ingress-nginx that `migrate --report` lists. They are not mistakes, so a running
  * gateway emits no Events for them.
  */
+import { appendTo } from '../../../../shared/util/collections/collections.js';
 import type { ClusterSnapshot } from '../../../apis/cluster-snapshot.js';
 import { readFlag } from '../../annotations/annotation-reader.js';
 import { PASSTHROUGH_FIX } from '../../annotations/nginx/passthrough.js';
@@ -55,17 +56,11 @@ export function findDifferences(
 }
 
 function byHost(members: readonly ClaimedIngress[]): IngressesByHost {
-  const uses = members.flatMap((member) =>
-    member.hosts
-      .filter((one) => one.standsFor === undefined && !isSolverHost(one))
-      .map(({ host }) => ({ host, member })),
-  );
-  return new Map(
-    [...Map.groupBy(uses, ({ host }) => host)].map(([host, some]) => [
-      host,
-      some.map(({ member }) => member),
-    ]),
-  );
+  const hosts = new Map<string, ClaimedIngress[]>();
+  for (const member of members)
+    for (const one of member.hosts)
+      if (one.standsFor === undefined && !isSolverHost(one)) appendTo(hosts, one.host, member);
+  return hosts;
 }
 
 /**
