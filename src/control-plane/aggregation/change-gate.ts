@@ -276,7 +276,8 @@ const closed = new WeakSet<KubernetesObject>();
 /**
  * Removing a route hands its requests to the next route that matches, and its hostnames to the next claimant. While
  * changes wait, a deleted route therefore stays, with its matches and without a way to its backends.
- * The closed form of a served route or Ingress. Undefined if it is closed already, or is of another kind.
+ *
+ * @returns that closed form, or undefined if the object is closed already or is neither a route nor an Ingress.
  */
 function closeRoute(served: ClusterSnapshot, kind: Kind, key: string): KubernetesObject | undefined {
   const object = served[kind].get(key);

@@ -91,11 +91,8 @@ function isService(tracked: TrackedObject | undefined): tracked is TrackedObject
 /** Whether a new object is in a known namespace and does not replace a derived object. */
 function isLocal({ key, before, after }: ObjectChange, { namespaces, objects }: Derived): boolean {
   if (!after) return false;
-  return before !== undefined || (!objects.has(key) && isKnownLocation(after, namespaces));
-}
-
-function isKnownLocation({ namespace }: TrackedObject, namespaces: Derived['namespaces']): boolean {
-  return namespace === '' || namespaces.has(namespace);
+  if (before) return true;
+  return !objects.has(key) && (after.namespace === '' || namespaces.has(after.namespace));
 }
 
 function watchDerived(last: TrackedObject | undefined, read: ReadObject, undatedAt: string): TrackedObject {

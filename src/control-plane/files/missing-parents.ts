@@ -20,8 +20,8 @@ export function missingParents(state: FilesState): readonly FileProblem[] {
     if (parents?.length === 0) problems.push(problemOfUnattached(tracked));
     for (const parent of parents ?? []) {
       const id = `${parent.kind}/${parent.key}`;
-      const known = missing.get(id);
-      if (known) known.namedBy.push(tracked);
+      const entry = missing.get(id);
+      if (entry) entry.namedBy.push(tracked);
       else if (!state.objects.has(id)) missing.set(id, { parent, namedBy: [tracked] });
     }
   }
@@ -97,18 +97,18 @@ interface Parent {
 
 /** Returns undefined for objects that need no parent. */
 function parentsOf(tracked: TrackedObject, { cluster }: FilesState): readonly Parent[] | undefined {
-  const { object, namespace: own } = tracked;
+  const { object, namespace: defaultNamespace } = tracked;
   if (isOfKind('Gateway', object))
     return [{ kind: 'GatewayClass', key: object.spec.gatewayClassName, path: 'spec.gatewayClassName' }];
   if (isOfKind('ListenerSet', object)) {
-    const { namespace = own, name } = object.spec.parentRef;
+    const { namespace = defaultNamespace, name } = object.spec.parentRef;
     return [{ kind: 'Gateway', key: `${namespace}/${name}`, path: 'spec.parentRef' }];
   }
   const route = routeOf(tracked);
   if (!route) return undefined;
-  return parentRefsOf(route, cluster.Gateway.values()).map(({ kind, namespace = own, name }, index) => ({
-    kind,
-    key: `${namespace}/${name}`,
+  return parentRefsOf(route, cluster.Gateway.values()).map((ref, index) => ({
+    kind: ref.kind,
+    key: `${ref.namespace ?? defaultNamespace}/${ref.name}`,
     path: `spec.parentRefs[${index}]`,
   }));
 }

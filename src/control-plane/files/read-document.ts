@@ -1,5 +1,5 @@
 import { toExactLength } from '../../shared/util/collections/collections.js';
-import { isRecord } from '../../shared/util/is-record.js';
+import { isRecord, recordOf } from '../../shared/util/is-record.js';
 import { type ForeignPolicy, isConvertedGroup, readForeignPolicy } from '../apis/foreign-policy.js';
 import type { KindDescription } from '../apis/kinds.js';
 import type { KubernetesObject } from '../apis/meta.js';
@@ -301,14 +301,13 @@ function withEncodedStrings({ stringData, ...secret }: RawObject) {
     key,
     typeof text === 'string' ? Buffer.from(text).toString('base64') : text,
   ]);
-  const data = isRecord(secret['data']) ? secret['data'] : {};
+  const data = recordOf(secret['data']);
   return { ...secret, data: { ...data, ...Object.fromEntries(encoded) } };
 }
 
 /** The identity that the object declares, as far as it is present. */
 export function namesOf(raw: RawObject) {
-  const metadata = isRecord(raw['metadata']) ? raw['metadata'] : {};
-  const { name, namespace } = metadata;
+  const { name, namespace } = recordOf(raw['metadata']);
   return {
     kind: typeof raw['kind'] === 'string' ? raw['kind'] : 'object',
     ...(typeof namespace === 'string' && { namespace }),

@@ -1,4 +1,4 @@
-import { type EndpointSlice, SERVICE_NAME_LABEL } from '../apis/core/endpoint-slice.js';
+import { type EndpointSlice, serviceKeysOfSlice } from '../apis/core/endpoint-slice.js';
 import { ObjectIndex } from '../graph/memory/object-index.js';
 import type { CanaryFeatures } from './annotations/ingress-features.js';
 import type { Canary, IngressHost } from './ingress-hosts.js';
@@ -103,10 +103,7 @@ function withOrphanedPathReported(
 
 /** Finds the Services of canary Ingresses that have no ready endpoint. ingress-nginx sends their share to the main Service. */
 export class IdleCanaries {
-  readonly #slices = new ObjectIndex<EndpointSlice>(({ metadata }) => {
-    const service = metadata.labels?.[SERVICE_NAME_LABEL];
-    return service === undefined ? [] : [`${metadata.namespace}/${service}`];
-  });
+  readonly #slices = new ObjectIndex(serviceKeysOfSlice);
   #members: readonly ServedIngress[] = [];
   #services: readonly string[] = [];
 

@@ -171,7 +171,7 @@ function selectControls(rule: HttpRule, sources: RuleSources): SelectedControls 
         (one) => owner !== 'route' && one.type === 'authentication' && !own.includes(one),
       );
       controls.push(...[...own, ...exempt].map((control) => ({ control, policy })));
-      for (const control of own.filter(isStep)) {
+      for (const control of own.filter((one) => descriptionOf(one).isData !== true)) {
         const [step, phase] = [toRuleControl(control, owner), phaseOf(control, policy, policies)];
         running.push(phase ? { ...step, phase } : step);
       }
@@ -257,10 +257,6 @@ function withoutOverriddenBodyLimit(
   return policies.filter(
     (policy) => policy.ref.namespace !== GATEWAY_NAMESPACE || !limiting.includes(policy),
   );
-}
-
-function isStep(control: AccessControl): boolean {
-  return descriptionOf(control).isData !== true;
 }
 
 function targetsOnlyListeners({ targets }: TricksterTrafficNode): boolean {

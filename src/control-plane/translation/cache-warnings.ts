@@ -3,6 +3,7 @@ import { atField } from '../../shared/causes/problem-message.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
 import type { CachePolicy } from '../../shared/ir/cache-policy.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
+import { perObject } from '../../shared/util/lazy.js';
 import { sameItems } from '../graph/memory/memo.js';
 import { isSafeWithCookies, LIFETIME_RISK } from '../graph/policies/cache-settings.js';
 import { type PlannedEvent, warning } from '../planning/events.js';
@@ -109,28 +110,16 @@ const BYPASSES_COOKIES = new RegExp(
 );
 const TTL_WITHOUT_COOKIES = /if\(!req(?:uest)?\.headers\.has\(.cookie.\)\)\{?(?:\w+\.)?cache\.setTtl/gi;
 
-interface FilterCaching {
-  readonly setsLifetime: boolean;
-  readonly bypassesCookies: boolean;
-}
-
-const known = new WeakMap<AccessControl, FilterCaching>();
-
 /** What the source of a TricksterFilter shows about its caching. Only a warning depends on it, so reading the text is enough. */
-function cachingOf(filter: Extract<AccessControl, { type: 'filter' }>): FilterCaching {
-  let caching = known.get(filter);
-  if (!caching) {
-    const code = filter.code
-      .replace(COMMENT, '')
-      .replace(/\s+/g, ' ')
-      .replace(/ \B|\B /g, '');
-    const precedesCache = filter.hooks.includes('onBackendResponse');
-    caching = {
-      setsLifetime:
-        precedesCache && (SETS_HEADER.test(code) || SETS_TTL.test(code.replace(TTL_WITHOUT_COOKIES, ''))),
-      bypassesCookies: filter.hooks.includes('onRequest') && BYPASSES_COOKIES.test(code),
-    };
-    known.set(filter, caching);
-  }
-  return caching;
-}
+const cachingOf = perObject((filter: Extract<AccessControl, { type: 'filter' }>) => {
+  const code = filter.code
+    .replace(COMMENT, '')
+    .replace(/\s+/g, ' ')
+    .replace(/ \B|\B /g, '');
+  const precedesCache = filter.hooks.includes('onBackendResponse');
+  return {
+    setsLifetime:
+      precedesCache && (SETS_HEADER.test(code) || SETS_TTL.test(code.replace(TTL_WITHOUT_COOKIES, ''))),
+    bypassesCookies: filter.hooks.includes('onRequest') && BYPASSES_COOKIES.test(code),
+  };
+});

@@ -229,7 +229,7 @@ function toTimeouts(
   if (request === undefined && backendRequest === undefined) {
     return answerMs === undefined ? NO_TIMEOUTS : { answerMs };
   }
-  const requestMs = request === undefined ? undefined : parseDuration(request);
+  const requestMs = parseDuration(request ?? '');
   const backendRequestMs = backendRequest === undefined ? undefined : parseDuration(backendRequest);
   return {
     ...(requestMs !== undefined && { requestMs }),

@@ -1,3 +1,4 @@
+import { describeListener } from '../graph/conflicts/listener-conflicts.js';
 import { compareAge } from '../graph/conflicts/precedence.js';
 import type { BackendNode } from '../graph/nodes/http-rule.js';
 import type { ListenerNode } from '../graph/nodes/listener-node.js';
@@ -76,14 +77,13 @@ export function loserEvents({
   losers,
 }: StreamServerDraft): readonly PlannedEvent[] {
   if (!route) return [];
-  const { owner, name } = listener;
-  const where = `listener ${name} of ${owner.kind} ${owner.namespace}/${owner.name}`;
+
   const what = hostname === '' ? 'connections' : `connections to ${hostname}`;
   return losers.map((loser) =>
     warning(
       loser.ref,
       'RouteConflict',
-      `The ${compareAge(route, loser) < 0 ? 'older' : 'more specific'} ${route.kind} ${route.id} receives all ${what} on ${where}; this route receives none`,
+      `The ${compareAge(route, loser) < 0 ? 'older' : 'more specific'} ${route.kind} ${route.id} receives all ${what} on ${describeListener(listener)}; this route receives none`,
     ),
   );
 }

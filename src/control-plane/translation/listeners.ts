@@ -6,6 +6,7 @@ import type {
   BackendCoverage,
   RuleBackendSettings,
 } from '../graph/policies/backends/backend-settings-resolver.js';
+import { sectionOf } from '../graph/policies/policy-target.js';
 import type { TricksterTrafficNode } from '../graph/policies/trickster-traffic/trickster-traffic-node.js';
 import type { PlannedEvent } from '../planning/events.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
@@ -16,6 +17,7 @@ import { KeptOrder } from '../../shared/util/collections/kept-order.js';
 import { guardStream, type StreamGuards } from './access-controls.js';
 import type { RoutesByHostname } from './attached-routes.js';
 import type { ConfiguredHealthChecks } from './backend-settings.js';
+import { toFilters } from './filters.js';
 import type { GatewayFeatures } from './gateway-features.js';
 import { HttpServerDrafter, type RoutesOfListener } from './http-servers.js';
 import { type HostWithRoutes, HttpServerWriter, type WrittenServer } from './http-server-writer.js';
@@ -27,7 +29,7 @@ import {
   toStreamApplication,
   type StreamServerDraft,
 } from './l4.js';
-import { type ListenerFeatures, toListenerFeatures } from './listener-features.js';
+import type { ListenerFeatures } from './listener-features.js';
 import type { Socket } from './sockets.js';
 import { toServerTls } from './tls.js';
 import { UpstreamNames, type UpstreamRequest } from './upstream-request.js';
@@ -162,16 +164,12 @@ export class ListenerWriter {
     const isTargeted = parts.isTargeted(listener);
     if (!isTargeted && !listener.filters) return undefined;
     const gateway = parts.featuresOf(listener.gateway);
-    return this.#features.get(
-      listener.key,
-      [listener, isTargeted, gateway, listener.filters && parts.services],
-      () =>
-        toListenerFeatures(
-          listener,
-          isTargeted,
-          new UpstreamNames(gateway, this.#healthChecks, parts.services),
-        ),
-    );
+    const inputs = [listener, isTargeted, gateway, listener.filters && parts.services];
+    return this.#features.get(listener.key, inputs, () => {
+      const upstreams = new UpstreamNames(gateway, this.#healthChecks, parts.services);
+      const filters = (listener.filters ?? []).flatMap((filter) => toFilters([filter], upstreams));
+      return { ...(isTargeted && { section: sectionOf(listener) }), filters, requests: upstreams.requests };
+    });
   }
 
   #writeSocket(socket: Socket, servers: ReadonlyMap<string, Server>, settings: ListenerSettings): Listener {

@@ -1,3 +1,4 @@
+import { sortedBy } from '../../shared/util/collections/collections.js';
 import { KeptOrder } from '../../shared/util/collections/kept-order.js';
 import { toArray } from '../../shared/util/collections/list.js';
 import type { Graph, ResolvedGateway, ResolvedListener } from '../graph/graph.js';
@@ -51,7 +52,7 @@ function collectSockets(graph: Graph, closed: readonly ListenerNode[]): readonly
   const sockets = new Map<string, Omit<Socket, 'members'> & { readonly members: ListenerNode[] }>();
   const gateways = new Map(graph.gateways.map((gateway) => [gateway.node.id, gateway]));
   let last: { readonly node: ListenerNode; readonly bound: readonly BoundSocket[] } | undefined;
-  const location = (gateway: ResolvedGateway, listeners: readonly ResolvedListener[]): void => {
+  const bindListeners = (gateway: ResolvedGateway, listeners: readonly ResolvedListener[]): void => {
     for (const listener of listeners) {
       const node = asResolved(listener);
       if (!listener.served || node.protocol === undefined) continue;
@@ -75,10 +76,10 @@ function collectSockets(graph: Graph, closed: readonly ListenerNode[]): readonly
       }
     }
   };
-  for (const gateway of graph.gateways) location(gateway, gateway.listeners);
+  for (const gateway of graph.gateways) bindListeners(gateway, gateway.listeners);
   for (const set of graph.listenerSets) {
     const parent = gateways.get(set.node.gateway);
-    if (parent) location(parent, set.listeners);
+    if (parent) bindListeners(parent, set.listeners);
   }
   for (const node of closed) {
     const address = gateways.get(node.gateway)?.address;
@@ -89,10 +90,7 @@ function collectSockets(graph: Graph, closed: readonly ListenerNode[]): readonly
         socket.members.push(toBlocker(node));
     }
   }
-  return [...sockets.keys()]
-    .sort()
-    .flatMap((key) => sockets.get(key) ?? [])
-    .filter((socket) => hasOneAddress(socket, gateways));
+  return sortedBy(sockets.values(), ({ key }) => key).filter((socket) => hasOneAddress(socket, gateways));
 }
 
 /**

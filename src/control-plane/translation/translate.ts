@@ -62,6 +62,7 @@ import type { UpstreamRequest } from './upstream-request.js';
 import { UpstreamWriter } from './upstream-writer.js';
 import { nginxClientSettings, SocketSettings } from './socket-settings.js';
 import type { NginxClientSettings } from './socket-settings.js';
+import { CONNECT_TIMEOUT_MS } from './upstreams.js';
 
 export interface TranslationSettings extends GraphSettings {
   /** Tuning of the sockets of a port; the same object for the same port. */
@@ -308,8 +309,6 @@ function withElements<V extends { readonly key: string }>(list: List<V>, more: r
   );
 }
 
-const CONNECT_TIMEOUT_MS = 5_000;
-
 /** Upstreams for the external hosts that access controls call, which are not Services. */
 class OutsideUpstreams {
   readonly #stable = new StableValues<Upstream>();
@@ -320,15 +319,11 @@ class OutsideUpstreams {
     const { removed, added } = listDifference(this.#controls, controls);
     this.#controls = controls;
     for (const control of removed) this.#calling.delete(control);
+    const servicesOf = (control: AccessControl) => descriptionOf(control).services?.(control) ?? [];
     for (const control of added)
-      if (
-        descriptionOf(control)
-          .services?.(control)
-          .some(({ outside }) => outside)
-      )
-        this.#calling.add(control);
+      if (servicesOf(control).some(({ outside }) => outside)) this.#calling.add(control);
     const upstreams = sortedBy(this.#calling, ({ key }) => key)
-      .flatMap((control) => descriptionOf(control).services?.(control) ?? [])
+      .flatMap(servicesOf)
       .flatMap(({ upstream: key, outside }) => {
         if (!outside) return [];
         const upstream: Upstream = {

@@ -1,3 +1,4 @@
+import { sortedBy } from '../../shared/util/collections/collections.js';
 import type { BackendTarget } from '../graph/references/resolved-backend.js';
 import type { BackendSettings as MergedSettings } from '../graph/policies/backends/backend-settings.js';
 import {
@@ -68,12 +69,17 @@ export class UpstreamNames {
 
   /** Sorted by key. */
   get requests(): readonly UpstreamRequest[] {
-    return [...this.#requests.keys()].sort().flatMap((key) => this.#requests.get(key) ?? []);
+    return sortedBy(this.#requests.values(), ({ key }) => key);
   }
 
   /** For HTTPRoutes: appProtocol decides (GEP-1911), unless a policy does. */
   http(target: BackendTarget, settings?: MergedSettings, added?: BackendSettings): string {
-    return this.#http(target, settings, added);
+    const protocol = settings?.protocol ?? (target.protocol === 'h2c' ? 'http2' : 'http1');
+    const naming = { allowsTls: true, settings, added };
+    if (protocol === 'fastcgi') return this.#name(target, protocol, { ...naming, suffix: '/fastcgi' });
+    return protocol === 'http2'
+      ? this.#name(target, 'h2c', { ...naming, suffix: '/h2c' })
+      : this.#name(target, 'http', { ...naming, suffix: '' });
   }
 
   /** For authentication services, mirrors and trace collectors, with the settings of their Service. */
@@ -82,7 +88,7 @@ export class UpstreamNames {
     if (Object.keys(settings).length === 0) return isGrpc ? this.grpc(target) : this.http(target);
     const { retry } = settings;
     const added = retry?.statuses?.length ? { callRetry: toRetryOfPolicy(retry) } : undefined;
-    return this.#http(target, isGrpc ? { ...settings, protocol: 'http2' } : settings, added);
+    return this.http(target, isGrpc ? { ...settings, protocol: 'http2' } : settings, added);
   }
 
   /** Like its backends, the mirror of a GRPCRoute uses HTTP/2 whatever appProtocol says. */
@@ -99,15 +105,6 @@ export class UpstreamNames {
   #settingsOfCalled(target: BackendTarget): MergedSettings {
     for (const key of serviceKeysOf({ target })) this.calledTargets.add(key);
     return settingsOfService(target, this.#policies);
-  }
-
-  #http(target: BackendTarget, settings: MergedSettings | undefined, added: Naming['added']): string {
-    const protocol = settings?.protocol ?? (target.protocol === 'h2c' ? 'http2' : 'http1');
-    const naming = { allowsTls: true, settings, added };
-    if (protocol === 'fastcgi') return this.#name(target, protocol, { ...naming, suffix: '/fastcgi' });
-    return protocol === 'http2'
-      ? this.#name(target, 'h2c', { ...naming, suffix: '/h2c' })
-      : this.#name(target, 'http', { ...naming, suffix: '' });
   }
 
   /** gRPC is HTTP/2 whatever appProtocol says. */

@@ -1,4 +1,4 @@
-import { type EndpointSlice, SERVICE_NAME_LABEL } from '../apis/core/endpoint-slice.js';
+import { type EndpointSlice, serviceKeysOfSlice } from '../apis/core/endpoint-slice.js';
 import type { Service } from '../apis/core/service.js';
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import { ObjectIndex } from '../graph/memory/object-index.js';
@@ -25,7 +25,7 @@ const NOTHING: Omit<Parts, 'locality'> = { services: new Map(), slices: new Map(
 
 /** Translates the upstreams that are newly requested, and those whose Service changed. */
 export class UpstreamWriter {
-  readonly #slices = new ObjectIndex<EndpointSlice>(serviceOf);
+  readonly #slices = new ObjectIndex(serviceKeysOfSlice);
   /** By key of the upstream. */
   readonly #requested = new Map<string, UpstreamRequest>();
   readonly #written = new Map<string, Upstream>();
@@ -104,9 +104,4 @@ function write(request: UpstreamRequest, { services, slices, winners, locality }
 
 function serviceIdOf({ target: { namespace, service } }: UpstreamRequest): string {
   return `${namespace}/${service}`;
-}
-
-function serviceOf({ metadata }: EndpointSlice): readonly string[] {
-  const service = metadata.labels?.[SERVICE_NAME_LABEL];
-  return service === undefined ? [] : [`${metadata.namespace}/${service}`];
 }

@@ -15,7 +15,7 @@ import type { UpstreamRequest } from './upstream-request.js';
 import { withCommonVersion } from './versions.js';
 
 /** Time in ms to open a connection to an endpoint. */
-const CONNECT_TIMEOUT_MS = 5_000;
+export const CONNECT_TIMEOUT_MS = 5_000;
 
 /** What an upstream is made from. */
 interface UpstreamParts extends EndpointSources {
@@ -53,7 +53,7 @@ function endpointsOf(
   const { target, settings } = request;
   const indirect = indirectEndpoints(request, sources);
   if (!settings?.followsRollouts) return { endpoints: indirect ?? selectEndpoints(target, sources) };
-  if (indirect) return withCommonVersion(indirect, sources);
+  if (indirect) return withCommonVersion(indirect, sources.service, sources.slices);
   return {
     endpoints: selectEndpoints(target, { ...sources, followsRollouts: true }),
     versions: selectVersions(target, sources),

@@ -12,11 +12,6 @@ const POD_NAME = /^(.+-[4-9bcdf]{5,10})-[a-z\d]{5}$/;
 /** Kubernetes cuts off the end of the hash to keep the name at 63 characters. */
 const TRUNCATED_POD_NAME = /^(?=.{63}$)(.+-[4-9bcdf]{5,10})[a-z\d]{5}$/;
 
-interface VersionSources {
-  readonly service: Service | undefined;
-  readonly slices: readonly EndpointSlice[];
-}
-
 /** Returns `''` if neither an annotation nor the pod's name tells the version. */
 export function versionOf(service: Service | undefined, slice?: EndpointSlice, endpoint?: Endpoint): string {
   const annotated =
@@ -29,7 +24,8 @@ export function versionOf(service: Service | undefined, slice?: EndpointSlice, e
 /** Versions for addresses behind which the gateway cannot choose a pod. Each combination of versions counts as one. */
 export function withCommonVersion(
   endpoints: readonly UpstreamEndpoint[],
-  { service, slices }: VersionSources,
+  service: Service | undefined,
+  slices: readonly EndpointSlice[],
 ): Pick<Upstream, 'endpoints' | 'versions'> {
   const serving = slices.flatMap((slice) =>
     slice.endpoints

@@ -20,7 +20,7 @@ import { type ExplainedRequest, explainRequest } from './explain.js';
 import { backendId } from './object-ids.js';
 import { objectProblems, type PlannedObjects } from './object-problems.js';
 import { PolicyIndex } from './policy-index.js';
-import { backendSummaries, gatewaySummaries } from './related-objects.js';
+import { backendSummaries, gatewaySummaries, routesByBackend } from './related-objects.js';
 import { RouteIndex } from './route-index.js';
 import {
   literalPatterns,
@@ -159,18 +159,14 @@ export class Diagnostics {
       );
     if (problems.length === 0) return [];
     const index = this.#index(served);
-    const uses = index
-      .summaries()
-      .flatMap(({ id, backends }) => backends.map((backend) => ({ id, backend })));
-    const users = Map.groupBy(uses, ({ backend }) => backend);
+    const users = routesByBackend(index.summaries());
     // One Service port may be several upstreams.
     return [...new Map(problems.map((problem) => [problem.subject + problem.cause, problem])).values()].map(
       (problem) => ({
         ...problem,
         routes: (users.get(problem.subject) ?? [])
-          .filter(({ id, backend }) => index.sendsTo(id, backend))
-          .slice(0, MAX_AFFECTED_ROUTES)
-          .map(({ id }) => id),
+          .filter((id) => index.sendsTo(id, problem.subject))
+          .slice(0, MAX_AFFECTED_ROUTES),
       }),
     );
   }

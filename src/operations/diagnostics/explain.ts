@@ -84,7 +84,7 @@ export function explainRequest(
         ...(reached && {
           routeId: routeId(reached.route.key),
           rule: describeRule?.(reached.route, reached.rule, explained.virtualHost),
-          ...consequence(configuration, { route: reached.route.key, rule: reached.rule }, { head, storing }),
+          ...consequence(configuration, reached, head, storing),
         }),
       };
     }),
@@ -140,8 +140,9 @@ function isEntryPoint({ port, publicPort, protocol }: Listener, wanted: number, 
 /** What the rule that was found does. */
 function consequence(
   { policies }: ProxyConfiguration,
-  { route, rule }: { readonly route: string; readonly rule: HttpRule },
-  { head, storing }: { readonly head: RequestHead; readonly storing: readonly StoringState[] },
+  { route, rule }: Destination,
+  head: RequestHead,
+  storing: readonly StoringState[],
 ) {
   return {
     ...(rule.refusal && { refusal: rule.refusal }),
@@ -157,7 +158,8 @@ function consequence(
       ),
       ...nothingStored(
         storing.find(
-          (state) => state.route === route && state.ruleIndex === rule.index && state.upstream === upstream,
+          (state) =>
+            state.route === route.key && state.ruleIndex === rule.index && state.upstream === upstream,
         ),
       ),
     })),

@@ -2,6 +2,7 @@
 import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
 import type { StatusPlan } from '../../control-plane/planning/status-plan.js';
 import type { Upstream } from '../../shared/ir/upstream.js';
+import { appendTo } from '../../shared/util/collections/collections.js';
 import {
   MAX_RELATED,
   type ObjectSummary,
@@ -23,19 +24,11 @@ export function objectSummary(
 
 /** Only the Gateways of this controller have a planned status. */
 export function gatewaySummaries(cluster: ClusterSnapshot, statuses: StatusPlan): readonly ObjectSummary[] {
-  const attachments = statuses.flatMap(({ object, status }) =>
-    status.shape === 'route'
-      ? status.parents
-          .filter(({ conditions }) =>
-            conditions.some((each) => each.type === 'Accepted' && each.status === 'True'),
-          )
-          .map(({ parentRef: { kind, namespace, name } }) => ({
-            parent: [kind, namespace, name].join('/'),
-            route: objectId(object),
-          }))
-      : [],
-  );
-  const routes = Map.groupBy(attachments, ({ parent }) => parent);
+  const routes = new Map<string, string[]>();
+  for (const { object, status } of statuses)
+    for (const { parentRef, conditions } of status.shape === 'route' ? status.parents : [])
+      if (conditions.some((each) => each.type === 'Accepted' && each.status === 'True'))
+        appendTo(routes, [parentRef.kind, parentRef.namespace, parentRef.name].join('/'), objectId(object));
   return statuses.flatMap(({ object, status }) => {
     if (status.shape !== 'gateway' && status.shape !== 'listenerset') return [];
     const key = `${object.namespace}/${object.name}`;
@@ -51,13 +44,7 @@ export function gatewaySummaries(cluster: ClusterSnapshot, statuses: StatusPlan)
       })),
     ];
     const id = objectId(object);
-    return [
-      objectSummary(
-        id,
-        settings,
-        (routes.get(id) ?? []).map(({ route }) => route),
-      ),
-    ];
+    return [objectSummary(id, settings, routes.get(id) ?? [])];
   });
 }
 
@@ -66,8 +53,7 @@ export function backendSummaries(
   routes: readonly RouteSummary[],
   states: EndpointStates,
 ): readonly ObjectSummary[] {
-  const uses = routes.flatMap(({ id, backends }) => backends.map((backend) => ({ id, backend })));
-  const users = Map.groupBy(uses, ({ backend }) => backend);
+  const users = routesByBackend(routes);
   // One Service port may be several upstreams.
   return [...Map.groupBy(upstreams, ({ key }) => backendId(key))].map(([id, group]) => {
     const endpoints = Map.groupBy(
@@ -78,10 +64,13 @@ export function backendSummaries(
       name: state,
       value: listText([...new Set(each.map(({ address }) => address))]),
     }));
-    return objectSummary(
-      id,
-      settings,
-      (users.get(id) ?? []).map((use) => use.id),
-    );
+    return objectSummary(id, settings, users.get(id) ?? []);
   });
+}
+
+/** Maps the ID of each backend to the IDs of the routes that name it. */
+export function routesByBackend(routes: readonly RouteSummary[]): ReadonlyMap<string, readonly string[]> {
+  const ids = new Map<string, string[]>();
+  for (const { id, backends } of routes) for (const backend of backends) appendTo(ids, backend, id);
+  return ids;
 }

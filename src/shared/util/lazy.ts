@@ -13,7 +13,9 @@ export function lazyLibrary<T>(name: string): () => T {
 }
 
 /** Computes a value once for each immutable object. */
-export function perObject<K extends object, V extends object>(compute: (object: K) => V): (object: K) => V {
+export function perObject<K extends object, V extends object | string>(
+  compute: (object: K) => V,
+): (object: K) => V {
   const values = new WeakMap<K, V>();
   return (object) => {
     let value = values.get(object);

@@ -41,8 +41,8 @@ function requestsFor(
   );
   const paths = probes.map(({ path }) => path);
   const preflighted = probes.find(({ label }) => label !== '/' && label !== '/*')?.path ?? '/';
-  const crossOrigin = sites.flatMap(({ paths: own, origins }) =>
-    own
+  const crossOrigin = sites.flatMap(({ paths: matches, origins }) =>
+    matches
       .flatMap(examplesOf)
       .slice(0, 1)
       .flatMap((path) => origins.slice(0, MAX_ORIGINS).map((origin) => ({ path, origin }))),
@@ -57,7 +57,7 @@ function requestsFor(
         (['OPTIONS', 'GET'] as const).map((method) => ({ method, url: at(path), origin })),
       ),
       ...named
-        .flatMap(({ paths: own }) => own.flatMap(examplesOf))
+        .flatMap(({ paths: matches }) => matches.flatMap(examplesOf))
         .filter((path) => !MADE_UP.test(path))
         .map((path) => ({ method: 'GET' as const, url: at(path), isHandshake: true as const })),
     ];

@@ -142,10 +142,7 @@ function compareCaching(before: Behavior, after: Behavior): readonly Change[] {
   return isEmptied ? [...changes, { kind: 'caching', message: 'starts with an empty cache' }] : changes;
 }
 
-/**
- * What a change does to the responses that are already stored.
- * Whether the responses that were stored for a backend before are still served.
- */
+/** Whether the responses that were stored for a backend before are still served. */
 function keepsEntries(before: Behavior, after: Behavior, backend: string): boolean {
   const [former, policy] = [before.cached.get(backend), after.cached.get(backend)];
   return (

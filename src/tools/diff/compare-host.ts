@@ -6,6 +6,7 @@ import type { Candidate } from '../../engine/pipeline/routing/candidate.js';
 import type { ServerTable } from '../../engine/pipeline/routing/routing-tables.js';
 import type { HttpFilter, PathModifier } from '../../shared/ir/http-filter.js';
 import type { HttpMatch, HttpRoute, HttpRule } from '../../shared/ir/http.js';
+import { perObject } from '../../shared/util/lazy.js';
 import {
   type Behavior,
   type Behaviors,
@@ -161,13 +162,7 @@ function possibleKinds(
   ];
 }
 
-const digests = new WeakMap<Behavior, string>();
-
-function behaviorDigest(behavior: Behavior): string {
-  const digest = digests.get(behavior) ?? digestOfBehavior(behavior);
-  digests.set(behavior, digest);
-  return digest;
-}
+const behaviorDigest = perObject(digestOfBehavior);
 
 /** Equal signatures mean equal behavior for every request, with or without regular expressions. */
 function signature(

@@ -4,6 +4,7 @@
  * In: two translations. Out: findings, each with a request that shows it. Requests are routed with the engine's own tables.
  */
 import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
+import type { ObjectRef, ParentReference } from '../../control-plane/apis/object-ref.js';
 import { ADDRESS_SCOPES, type AddressScope } from '../../control-plane/graph/addresses/address-scope.js';
 import { type Reaches, wideningsOf } from '../../control-plane/graph/addresses/load-balancer-reach.js';
 import { isBad } from '../../control-plane/planning/condition-state.js';
@@ -61,15 +62,7 @@ function findWidening(was: Exposure, now: Exposure): string | undefined {
   );
 }
 
-function nameOf({
-  kind = '',
-  namespace = '',
-  name,
-}: {
-  readonly kind?: string;
-  readonly namespace?: string;
-  readonly name: string;
-}): string {
+function nameOf({ kind = '', namespace = '', name }: ObjectRef | ParentReference): string {
   return `${kind} ${namespace}/${name}`;
 }
 

@@ -56,3 +56,9 @@ export type EndpointSlice = Described<typeof EndpointSliceSchema>;
 
 /** Marks the slices that the standalone mode makes from a Service's endpoint annotation. */
 export const ANNOTATION_SLICE_LABEL = 'trickstercache.org/from-annotation';
+
+/** The `namespace/name` of the Service of an EndpointSlice, if it has one. */
+export function serviceKeysOfSlice({ metadata }: EndpointSlice): readonly string[] {
+  const service = metadata.labels?.[SERVICE_NAME_LABEL];
+  return service === undefined ? [] : [`${metadata.namespace}/${service}`];
+}

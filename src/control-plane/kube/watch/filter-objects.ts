@@ -63,20 +63,10 @@ export function narrowToNamespaces<T extends KubernetesObject>(
 ): MonoTypeOperatorFunction<ResourceSnapshot<T>> {
   return (source) =>
     combineLatest([source, namespaces$]).pipe(
-      map(([all, namespaces]) =>
-        filterSnapshot(all, ({ metadata }) => namespaces.has(metadata.namespace ?? '')),
-      ),
+      map(([all, namespaces]) => {
+        const kept = [...all].filter(([, { metadata }]) => namespaces.has(metadata.namespace ?? ''));
+        return kept.length === all.size ? all : new Map(kept);
+      }),
       distinctUntilChanged(sameSnapshot),
     );
-}
-
-function filterSnapshot<T extends KubernetesObject>(
-  all: ResourceSnapshot<T>,
-  accepts: (object: T) => boolean,
-): ResourceSnapshot<T> {
-  const kept = new Map<string, T>();
-  for (const [key, object] of all) {
-    if (accepts(object)) kept.set(key, object);
-  }
-  return kept.size === all.size ? all : kept;
 }

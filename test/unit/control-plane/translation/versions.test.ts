@@ -36,7 +36,7 @@ describe('the version of an endpoint', () => {
   it('is the combination of all versions behind a ClusterIP', () => {
     const versionsOf = (...pods: string[]): unknown => {
       const slice = { metadata: {}, endpoints: pods.map(podOf) } as unknown as EndpointSlice;
-      return withCommonVersion([], { service: undefined, slices: [slice] }).versions;
+      return withCommonVersion([], undefined, [slice]).versions;
     };
     expect(versionsOf('a-55555-x2x7k', 'a-44444-x2x7k', 'a-44444-q8zmw')).to.deep.equal(['a-44444+a-55555']);
     expect(versionsOf()).to.deep.equal([]);

@@ -246,11 +246,7 @@ export interface Candidate {
   readonly paths: Paths;
 }
 
-/**
- * Gives the matches of one host the order of Traefik's priorities. The gateway tries exact paths, then patterns from the
- * longest, then prefixes. Where that order differs, a match becomes a pattern that is longer than those it outranks.
- * Two candidates count as overlapping unless they are known not to.
- */
+/** Two candidates count as overlapping unless they are known not to. */
 export function mayOverlap(a: Candidate, b: Candidate): boolean {
   if ((a.match.method ?? b.match.method) !== (b.match.method ?? a.match.method)) return false;
   if (a.paths.type === 'exact') return b.paths.has(a.paths.start);
@@ -277,6 +273,8 @@ export function covers(outer: Candidate, inner: Candidate): boolean {
 }
 
 /**
+ * Gives the matches of one host the order of Traefik's priorities. The gateway tries exact paths, then patterns from the
+ * longest, then prefixes. Where that order differs, a match becomes a pattern that is longer than those it outranks.
  * `candidates` start with the highest priority. Returns their matches, and the candidates that still take requests from
  * an earlier one, because its pattern would get too long.
  */
