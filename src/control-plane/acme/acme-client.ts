@@ -4,11 +4,10 @@ import { createPublicKey, type KeyObject, sign } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 
 import { AsnConvert, OctetString } from '@peculiar/asn1-schema';
-import { AuthorityKeyIdentifier, Certificate, id_ce_authorityKeyIdentifier } from '@peculiar/asn1-x509';
 
 import type { Clock } from '../../shared/util/async/clock.js';
 import { messageOf } from '../../shared/util/errors.js';
-import { isRecord } from '../../shared/util/is-record.js';
+import { isRecord, recordOf } from '../../shared/util/is-record.js';
 import { AcmeError } from './acme-error.js';
 import { type Account, AcmeSession, readDirectory, successful } from './acme-session.js';
 import type { AcmeSettings } from './acme-settings.js';
@@ -135,7 +134,7 @@ export class AcmeClient implements CertificateAuthority {
     const { json, retryAfterMs } = successful(
       await sendToCa(transport, 'GET', `${base.replace(/\/$/, '')}/${id}`),
     );
-    const suggested = isRecord(json['suggestedWindow']) ? json['suggestedWindow'] : {};
+    const suggested = recordOf(json['suggestedWindow']);
     const [start, end] = [timeOf(suggested['start']), timeOf(suggested['end'])];
     if (start < end) return { window: { start, end }, retryAfterMs };
     throw new AcmeError('local:protocol', 'the CA sent an invalid renewal window', retryAfterMs);
@@ -237,9 +236,10 @@ function timeOf(value: unknown): number {
 
 /** RFC 9773 section 4.1. Undefined for a certificate without an authority key identifier. */
 function identifierOf({ leaf }: IssuedCertificate): string | undefined {
-  const { serialNumber, extensions } = AsnConvert.parse(leaf.raw, Certificate).tbsCertificate;
-  const extension = extensions?.find(({ extnID }) => extnID === id_ce_authorityKeyIdentifier);
-  const issuer = extension && AsnConvert.parse(extension.extnValue, AuthorityKeyIdentifier).keyIdentifier;
+  const { serialNumber, extensions } = AsnConvert.parse(leaf.raw, x509.Certificate).tbsCertificate;
+  const extension = extensions?.find(({ extnID }) => extnID === x509.id_ce_authorityKeyIdentifier);
+  const issuer =
+    extension && AsnConvert.parse(extension.extnValue, x509.AuthorityKeyIdentifier).keyIdentifier;
   return (
     issuer && [issuer.buffer, serialNumber].map((bytes) => Buffer.from(bytes).toString('base64url')).join('.')
   );

@@ -64,17 +64,12 @@ export function foldAllFiles(
         problems.push(duplicate(found, earlier));
     }
   }
-  // An object that became invalid keeps its last valid version.
-  for (const [key, object] of before.objects)
-    if (!objects.has(key) && (faulty.has(object.key) || files.get(object.found.file)?.unclear))
-      objects.set(key, object);
-  // An invalid object that never had a valid version gets a substitute.
-  for (const found of standIns) {
-    const { key } = found.read;
-    const current = objects.get(key);
-    if (!current || current.found.read.standsIn)
-      objects.set(key, follow(before.objects.get(key), found, undatedAt));
-  }
+  keepLastGood(
+    before,
+    objects,
+    (object) => faulty.has(object.key) || (files.get(object.found.file)?.unclear ?? false),
+  );
+  for (const found of standIns) standIn(found, before, objects, undatedAt);
   const derived = derive(before.derived, objects, undatedAt);
   return {
     files,
@@ -89,6 +84,18 @@ export function foldAllFiles(
       Map.groupBy([...objects.values(), ...derived.objects.values()], ({ object }) => object.kind),
     ),
   };
+}
+
+/** Creates a substitute for an invalid object that never had a valid version. */
+function standIn(
+  found: Found,
+  before: FilesState,
+  objects: Map<string, TrackedObject>,
+  undatedAt: string,
+): void {
+  const { key } = found.read;
+  const held = objects.get(key);
+  if (!held || held.found.read.standsIn) objects.set(key, follow(before.objects.get(key), found, undatedAt));
 }
 
 /** Sorts by file name, because the first description of an object wins. Files that appear deleted come last. */
@@ -116,6 +123,15 @@ function duplicate(found: Found, { found: earlier }: TrackedObject): FileProblem
     path: '',
     message: `is defined twice: the definition at ${earlier.file}:${lineOf(earlier)} applies; remove one of them`,
   };
+}
+
+function keepLastGood(
+  before: FilesState,
+  objects: Map<string, TrackedObject>,
+  isKept: (object: TrackedObject) => boolean,
+): void {
+  for (const [key, object] of before.objects)
+    if (!objects.has(key) && isKept(object)) objects.set(key, object);
 }
 
 function toCluster(

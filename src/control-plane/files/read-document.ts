@@ -77,12 +77,9 @@ class ReadingBuilder {
   readonly faulty = new Set<string>();
   readonly foreign: ForeignObject[] = [];
   readonly problems: Omit<FileProblem, 'file'>[] = [];
-  readonly keeps: (raw: RawObject) => boolean;
   unclear = false;
 
-  constructor(keeps: (raw: RawObject) => boolean) {
-    this.keeps = keeps;
-  }
+  constructor(readonly keeps: (raw: RawObject) => boolean) {}
 
   finished(): DocumentReading {
     const { objects, faulty, foreign, problems, unclear } = this;
@@ -301,8 +298,7 @@ function withEncodedStrings({ stringData, ...secret }: RawObject) {
     key,
     typeof text === 'string' ? Buffer.from(text).toString('base64') : text,
   ]);
-  const data = recordOf(secret['data']);
-  return { ...secret, data: { ...data, ...Object.fromEntries(encoded) } };
+  return { ...secret, data: { ...recordOf(secret['data']), ...Object.fromEntries(encoded) } };
 }
 
 /** The identity that the object declares, as far as it is present. */
@@ -369,12 +365,10 @@ function closingPolicy(raw: RawObject, problems: readonly FieldProblem[]): AnyOb
   return 'problems' in parsed
     ? undefined
     : Object.assign(
-        { invalidField: firstField(problems), failsOnlyHttp: failsOnlyHttp(raw, spec) },
+        { invalidField: problems[0]?.path ?? '', failsOnlyHttp: failsOnlyHttp(raw, spec) },
         parsed.object,
       );
 }
-
-const firstField = ([first]: readonly FieldProblem[]): string => first?.path ?? '';
 
 /** Returns each target that has a kind and a name. Its other fields may be the reason why the policy is invalid. */
 function usableTargets(listed: unknown): readonly object[] {

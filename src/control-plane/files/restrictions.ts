@@ -1,7 +1,7 @@
 /** Recognizes mistakes in files that may leave a route without a restriction. */
 import type { TSchema } from '@sinclair/typebox';
 
-import { isRecord } from '../../shared/util/is-record.js';
+import { isRecord, recordOf } from '../../shared/util/is-record.js';
 import { someField } from '../../shared/util/some-field.js';
 import { nearest } from '../../shared/util/text/nearest.js';
 import { mayLimitSharing } from '../apis/policy/sharing-limits.js';
@@ -207,7 +207,7 @@ export function emptyRestrictions(raw: RawObject): readonly FieldProblem[] {
   const paths =
     kind === 'TricksterTrafficPolicy' && isRecord(spec)
       ? ACCESS_CONTROL_FIELDS.flatMap((field) => nullPaths(spec[field], `spec.${field}`))
-      : accessAnnotationsOf(raw, kind).flatMap(([name, value]) =>
+      : accessAnnotationsOf(raw).flatMap(([name, value]) =>
           nullPaths(value, fieldPath('metadata.annotations', name)),
         );
   return paths.map((path) => ({
@@ -223,11 +223,8 @@ function nullPaths(value: unknown, path: string): readonly string[] {
   return Object.entries(value).flatMap(([name, item]) => nullPaths(item, fieldPath(path, name)));
 }
 
-function accessAnnotationsOf(
-  { metadata }: RawObject,
-  kind: unknown,
-): readonly (readonly [string, unknown])[] {
-  const annotations = isRecord(metadata) && isRecord(metadata['annotations']) ? metadata['annotations'] : {};
+function accessAnnotationsOf({ kind, metadata }: RawObject): readonly (readonly [string, unknown])[] {
+  const annotations = recordOf(recordOf(metadata)['annotations']);
   return Object.entries(annotations).filter(([name]) => isAccessAnnotation(name, kind));
 }
 

@@ -26,10 +26,13 @@ export function isAnnotated({ metadata }: Service): boolean {
  * creates them.
  */
 export function serviceSlices(service: Service): readonly ReadObject[] {
-  return toSlices(
-    service,
-    itemsOf(service).flatMap((item) => parseEndpoint(item, service) ?? []),
+  const endpoints = itemsOf(service).flatMap((item) => parseEndpoint(item, service) ?? []);
+  // All addresses in a slice share its ports and its address family.
+  const groups = Map.groupBy(
+    endpoints,
+    ({ portName = '', addressType, port }) => `${portName}/${addressType}/${port}`,
   );
+  return [...groups.values()].flatMap((group, index) => toSlice(service, group, index));
 }
 
 export function endpointProblems(service: Service): readonly FieldProblem[] {
@@ -72,15 +75,6 @@ function problemOf(item: string, { spec }: Service): FieldProblem {
     path: fieldPath('metadata.annotations', ENDPOINT_ANNOTATION),
     message: `must be "IP:port" or "hostname:port", several separated by commas${named}, not ${JSON.stringify(item)}`,
   };
-}
-
-/** All addresses in a slice share its ports and its address family. */
-function toSlices(service: Service, endpoints: readonly AnnotatedEndpoint[]): readonly ReadObject[] {
-  const groups = Map.groupBy(
-    endpoints,
-    ({ portName = '', addressType, port }) => `${portName}/${addressType}/${port}`,
-  );
-  return [...groups.values()].flatMap((group, index) => toSlice(service, group, index));
 }
 
 function toSlice(

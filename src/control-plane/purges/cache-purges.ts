@@ -36,6 +36,7 @@ interface ServedCluster {
 }
 
 const RETRY_MS = 5_000;
+const REPLICA = 'this process';
 
 /**
  * Carries out each CachePurge once in this process. A purge that finished before this process started is
@@ -44,9 +45,9 @@ const RETRY_MS = 5_000;
 export class CachePurges {
   readonly #options: CachePurgesOptions;
   readonly #queue: WorkQueue<CachePurge>;
-  readonly #results = new OwnResults();
-  /** Those that were begun. */
-  #known: ReadonlySet<string> = new Set();
+  readonly #statuses = new Map<string, HeldStatus>();
+  /** The identities of the purges that were started. */
+  #started: ReadonlySet<string> = new Set();
   readonly #untried = new Set<string>();
   readonly #unrecorded = new WeakMap<CachePurge, UnrecordedPurgeError>();
   #served: ServedCluster | undefined;
@@ -63,11 +64,11 @@ export class CachePurges {
   publish({ cluster, configuration }: ServedCluster): void {
     const purges = cluster.CachePurge;
     this.#served = { cluster, configuration };
-    this.#results.retain(purges);
-    const before = this.#known;
-    this.#known = new Set([...purges.values()].map(identityOf));
-    this.#queue.retain((identity) => this.#known.has(identity));
-    for (const identity of this.#untried) if (!this.#known.has(identity)) this.#untried.delete(identity);
+    for (const key of this.#statuses.keys()) if (!purges.has(key)) this.#statuses.delete(key);
+    const before = this.#started;
+    this.#started = new Set([...purges.values()].map(identityOf));
+    this.#queue.retain((identity) => this.#started.has(identity));
+    for (const identity of this.#untried) if (!this.#started.has(identity)) this.#untried.delete(identity);
     for (const purge of purges.values()) {
       const identity = identityOf(purge);
       if (before.has(identity)) continue;
@@ -81,9 +82,9 @@ export class CachePurges {
     return this.#untried.size === 0;
   }
 
-  /** Of this process. */
+  /** Returns the results in this process, for queries to it. With objects from files, there is no other status. */
   statuses(): readonly HeldStatus[] {
-    return this.#results.list();
+    return [...this.#statuses].sort(([a], [b]) => compareText(a, b)).map(([, status]) => status);
   }
 
   stop(): void {
@@ -94,11 +95,18 @@ export class CachePurges {
     const { reports } = this.#options;
     const finishedMs = reports.finishedMs(purge);
     const result = await this.#carryOut(purge, finishedMs);
-    this.#results.record(purge, result, this.#options.clock.now());
+    this.#record(purge, result, this.#options.clock.now());
     // A purge that finished before this process started has already been reported.
     if (finishedMs === undefined && (result.result === 'Refused' || !this.#isOfOthers(purge)))
       reports.report(purge, result);
     return result.result === 'Failed' ? RETRY_MS : undefined;
+  }
+
+  #record(purge: CachePurge, result: ReplicaResult, nowMs: number): void {
+    const published = withLine({}, { name: REPLICA, time: timestamp(nowMs), ...result });
+    const status = withVerdict(published, evaluate(published, [REPLICA], purge.spec.soft), nowMs);
+    const { generation = 1 } = purge.metadata;
+    this.#statuses.set(keyOf(purge), { object: objectRefOf('CachePurge', purge), generation, status });
   }
 
   async #carryOut(purge: CachePurge, atMs: number | undefined): Promise<ReplicaResult> {
@@ -154,32 +162,6 @@ function identityOf({ metadata, spec }: CachePurge): string {
   return uid ?? JSON.stringify([namespace, name, spec]);
 }
 
-const REPLICA = 'this process';
-
-/**
- * The results of CachePurges in this process, for queries to it. With objects from files, there is no other
- * status.
- */
-class OwnResults {
-  readonly #held = new Map<string, HeldStatus>();
-
-  record(purge: CachePurge, result: ReplicaResult, nowMs: number): void {
-    const published = withLine({}, { name: REPLICA, time: timestamp(nowMs), ...result });
-    const status = withVerdict(published, evaluate(published, [REPLICA], purge.spec.soft), nowMs);
-    const { generation = 1 } = purge.metadata;
-    this.#held.set(keyOf(purge), { object: objectRefOf('CachePurge', purge), generation, status });
-  }
-
-  /** Others are gone. */
-  retain(keys: { readonly has: (key: string) => boolean }): void {
-    for (const key of this.#held.keys()) if (!keys.has(key)) this.#held.delete(key);
-  }
-
-  list(): readonly HeldStatus[] {
-    return [...this.#held].sort(([a], [b]) => compareText(a, b)).map(([, held]) => held);
-  }
-}
-
 /**
  * A CachePurge covers only responses that routes of its own namespace fetched, never those of another tenant.
  */
@@ -205,9 +187,9 @@ function servedHostnames(
   { routes, virtualHosts }: ProxyConfiguration,
   namespace: string | undefined,
 ): readonly string[] {
-  const own = new Set(routes.filter((route) => route.namespace === namespace).map(({ key }) => key));
+  const routeKeys = new Set(routes.filter((route) => route.namespace === namespace).map(({ key }) => key));
   return virtualHosts
-    .filter((host) => host.routes.some((key) => own.has(key)))
+    .filter((host) => host.routes.some((key) => routeKeys.has(key)))
     .map(({ hostname }) => hostname);
 }
 

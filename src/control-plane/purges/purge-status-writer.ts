@@ -126,7 +126,7 @@ export class PurgeStatusWriter implements PurgeReports {
       this.#failures.delete(key);
       return waitMs;
     } catch (error) {
-      return this.#again({ key, path }, error);
+      return this.#retryDelay(key, path, error);
     }
   }
 
@@ -198,10 +198,7 @@ export class PurgeStatusWriter implements PurgeReports {
     return undefined;
   }
 
-  async #again(
-    { key, path }: { readonly key: string; readonly path: string },
-    error: unknown,
-  ): Promise<number | undefined> {
+  async #retryDelay(key: string, path: string, error: unknown): Promise<number | undefined> {
     if (isStatus(error, 404)) return undefined;
     const failures = this.#failures.get(key) ?? 0;
     this.#failures.set(key, failures + 1);

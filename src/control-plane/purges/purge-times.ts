@@ -1,4 +1,4 @@
-import { isRecord } from '../../shared/util/is-record.js';
+import { recordOf } from '../../shared/util/is-record.js';
 import { valueAt } from '../kube/client/json.js';
 import { isStatus } from '../kube/client/kube-api-error.js';
 import type { KubeClient } from '../kube/client/kube-client.js';
@@ -29,8 +29,7 @@ export class PurgeTimes {
     const found = await this.#client
       .get(objectPath(CONFIG_MAPS, this.#name), AbortSignal.timeout(TIMEOUT_MS))
       .catch(on(404, () => undefined));
-    const data = valueAt(found, 'data');
-    return Object.entries(isRecord(data) ? data : {}).map(([namespace, time]) => {
+    return Object.entries(recordOf(valueAt(found, 'data'))).map(([namespace, time]) => {
       const atMs = typeof time === 'string' ? Date.parse(time) : Number.NaN;
       if (Number.isNaN(atMs)) throw new Error(`ConfigMap ${this.#name.name}: ${namespace} is not a time`);
       return namespace === ALL_NAMESPACES ? { atMs } : { namespace, atMs };

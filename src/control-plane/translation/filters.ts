@@ -126,15 +126,32 @@ function toExternalAuth(
   upstreams: UpstreamNames,
 ): ir.ExternalAuth {
   const target = backend && 'target' in backend ? backend.target : undefined;
-  const isGrpc = auth.protocol === 'GRPC';
-  const http = isGrpc ? undefined : auth.http;
+  return auth.protocol === 'GRPC'
+    ? toGrpcAuth(auth, target && upstreams.called(target, true))
+    : toHttpAuth(auth, target && upstreams.called(target));
+}
+
+function toGrpcAuth({ grpc, forwardBody }: ExternalAuth, upstream: string | undefined): ir.ExternalAuth {
   return {
     type: 'external-auth',
-    protocol: isGrpc ? 'grpc' : 'http',
-    ...(target && { upstream: upstreams.called(target, isGrpc) }),
-    path: http?.path ?? '',
-    allowedRequestHeaders: (isGrpc ? auth.grpc : http)?.allowedHeaders ?? [],
-    allowedResponseHeaders: http?.allowedResponseHeaders ?? [],
-    forwardBodyBytes: auth.forwardBody?.maxSize ?? 0,
+    protocol: 'grpc',
+    ...(upstream !== undefined && { upstream }),
+    path: '',
+    allowedRequestHeaders: grpc?.allowedHeaders ?? [],
+    allowedResponseHeaders: [],
+    forwardBodyBytes: forwardBody?.maxSize ?? 0,
+  };
+}
+
+function toHttpAuth({ http = {}, forwardBody }: ExternalAuth, upstream: string | undefined): ir.ExternalAuth {
+  const { path = '', allowedHeaders = [], allowedResponseHeaders = [] } = http;
+  return {
+    type: 'external-auth',
+    protocol: 'http',
+    ...(upstream !== undefined && { upstream }),
+    path,
+    allowedRequestHeaders: allowedHeaders,
+    allowedResponseHeaders,
+    forwardBodyBytes: forwardBody?.maxSize ?? 0,
   };
 }

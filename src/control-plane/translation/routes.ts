@@ -305,14 +305,22 @@ export class RouteWriter {
   #exchange(user: string, before: WrittenRoute | undefined, after: WrittenRoute | undefined): void {
     for (const written of [before, after])
       for (const { key } of written?.requests ?? []) this.#changedUsage.add(key);
-    for (const target of before?.calledTargets ?? []) this.#callers.remove(target, user);
-    for (const target of after?.calledTargets ?? []) this.#callers.add(target, user);
-    this.#called.exchange(before?.calledTargets, after?.calledTargets);
-    if (after && after.orderWarnings.length > 0) this.#warned.set(user, after);
-    else this.#warned.delete(user);
+    this.#linkCaller(user, before, after);
+    this.#noteWarnings(user, after);
     this.#requests.exchange(user, before?.requests, after?.requests);
     this.#policies.exchange(user, before?.policies, after?.policies);
     this.#controls.exchange(user, before?.controls, after?.controls);
+  }
+
+  #linkCaller(user: string, before: WrittenRoute | undefined, after: WrittenRoute | undefined): void {
+    for (const target of before?.calledTargets ?? []) this.#callers.remove(target, user);
+    for (const target of after?.calledTargets ?? []) this.#callers.add(target, user);
+    this.#called.exchange(before?.calledTargets, after?.calledTargets);
+  }
+
+  #noteWarnings(user: string, route: WrittenRoute | undefined): void {
+    if (route && route.orderWarnings.length > 0) this.#warned.set(user, route);
+    else this.#warned.delete(user);
   }
 
   #write(route: HttpCarryingRoute, key: string, shaping: Shaping): WrittenRoute {

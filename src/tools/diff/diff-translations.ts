@@ -62,7 +62,7 @@ function findWidening(was: Exposure, now: Exposure): string | undefined {
   );
 }
 
-function nameOf({ kind = '', namespace = '', name }: ObjectRef | ParentReference): string {
+function nameOf({ kind, namespace = '', name }: ObjectRef | ParentReference): string {
   return `${kind} ${namespace}/${name}`;
 }
 

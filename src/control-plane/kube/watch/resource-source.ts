@@ -2,7 +2,6 @@ import { combineLatest, distinctUntilChanged, map, type Observable, of } from 'r
 
 import type { Kind } from '../../apis/kinds.js';
 import type { KubernetesObject } from '../../apis/meta.js';
-import { reuseMap } from '../../graph/memory/reuse-map.js';
 
 /**
  * All objects of a kind at one moment, by `namespace/name`. An object keeps its identity (`===`) between
@@ -40,5 +39,10 @@ export function sameSnapshot<T extends KubernetesObject>(
   a: ResourceSnapshot<T>,
   b: ResourceSnapshot<T>,
 ): boolean {
-  return a === b || reuseMap(a, b) === a;
+  if (a === b) return true;
+  if (a.size !== b.size) return false;
+  for (const [key, object] of a) {
+    if (b.get(key) !== object) return false;
+  }
+  return true;
 }
