@@ -20,7 +20,8 @@ export const systemClock: Clock = {
         signal?.removeEventListener('abort', done);
         resolve();
       };
-      const timer = setTimeout(done, ms);
+      // Node.js prints a warning for a negative delay, as for a deadline that has just passed.
+      const timer = setTimeout(done, Math.max(ms, 0));
       signal?.addEventListener('abort', done);
     }),
 };
