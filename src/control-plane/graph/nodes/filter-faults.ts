@@ -1,4 +1,5 @@
 import { atField, detailed, type Message } from '../../../shared/causes/problem-message.js';
+import { FRAMING_NAMES } from '../../../shared/formats/http/header-names.js';
 import type { HttpRouteFilter } from '../../apis/gateway/http-filter.js';
 import type { HeaderModifier } from '../../apis/gateway/route-filter.js';
 import { isUnsupported, writtenValue } from '../../apis/unsupported-value.js';
@@ -12,24 +13,9 @@ import { EXTENSION_KINDS, extensionKindOf } from '../references/filter-ref.js';
  */
 const REPEATABLE: ReadonlySet<string> = new Set(['RequestMirror', 'ExtensionRef']);
 
-/**
- * Framing and hop-by-hop headers. The engine sets them itself, so a filter that changes them would either be
- * ignored or break the message. `Host` may be set, which rewrites the host.
- */
-const FRAMING: ReadonlySet<string> = new Set([
-  'connection',
-  'content-length',
-  'keep-alive',
-  'proxy-connection',
-  'te',
-  'trailer',
-  'transfer-encoding',
-  'upgrade',
-]);
-
 /** HTTPAuthConfig.AllowedResponseHeaders: copying one of these into a request could smuggle another request. */
 const CONTROL_HEADERS: ReadonlySet<string> = new Set([
-  ...FRAMING,
+  ...FRAMING_NAMES,
   'authority',
   'expect',
   'host',
@@ -153,7 +139,7 @@ function modifierProblem(
   if (!modifier) return `${type} lists no headers`;
   const { set = [], add = [], remove = [] } = modifier;
   const names = [...set, ...add].map(({ name }) => name).concat(remove);
-  const framing = names.find((name) => FRAMING.has(name.toLowerCase()));
+  const framing = names.find((name) => FRAMING_NAMES.has(name.toLowerCase()));
   if (framing !== undefined) return `${type} must not change ${framing}`;
   const others = add.map(({ name }) => name).concat(remove);
   if (isRequest && others.some((name) => name.toLowerCase() === 'host')) {

@@ -1,3 +1,4 @@
+import { FRAMING_NAMES } from '../../../shared/formats/http/header-names.js';
 import type { HeaderOperation } from '../../../shared/ir/cache-policy.js';
 import type { HeaderModifier } from '../../../shared/ir/http-filter.js';
 import type { StepExchange, RequestStep, ResponseStep } from '../exchange/exchange.js';
@@ -25,7 +26,7 @@ export class HeaderOperations implements ResponseStep {
     let added: PreparedOperation[] = [];
     for (const operation of prepared) {
       const { kind, name } = operation;
-      if (NOT_OURS_TO_CHANGE.has(name) || name.startsWith(':')) continue;
+      if (FRAMING_NAMES.has(name) || name === 'host' || name.startsWith(':')) continue;
       if (kind !== 'append') {
         gone.add(name);
         added = added.filter((other) => other.name !== name);
@@ -77,16 +78,3 @@ interface PreparedOperation {
 function prepare({ operation, name, value = '' }: HeaderOperation): PreparedOperation {
   return { kind: operation, name: name.toLowerCase(), value: toFieldValue(value) };
 }
-
-/** Framing and connection-specific fields belong to the codecs (RFC 9110 §7.6.1); `host` is the authority. */
-const NOT_OURS_TO_CHANGE: ReadonlySet<string> = new Set([
-  'connection',
-  'content-length',
-  'host',
-  'keep-alive',
-  'proxy-connection',
-  'te',
-  'trailer',
-  'transfer-encoding',
-  'upgrade',
-]);

@@ -6,25 +6,13 @@ import type { SnippetState } from './snippet-state.js';
 import { toHeaderText } from './uri-text.js';
 import { guardTrailers, removeEverySpelling } from '../../pipeline/exchange/message/field-spellings.js';
 import { isNotChecksum } from '../../pipeline/exchange/message/request-trailers.js';
-import { isAlias, isSameName } from '../../../shared/formats/http/header-names.js';
-
-/** Framing and connection headers belong to the codecs (RFC 9110 section 7.6.1). */
-const FRAMING: ReadonlySet<string> = new Set([
-  'connection',
-  'content-length',
-  'keep-alive',
-  'proxy-connection',
-  'te',
-  'trailer',
-  'transfer-encoding',
-  'upgrade',
-]);
+import { FRAMING_NAMES, isAlias, isSameName } from '../../../shared/formats/http/header-names.js';
 
 const HOST_VARIABLES = ['host', 'http_host', 'server_name'];
 const RULE_VARIABLES = ['namespace', 'service_name', 'service_port'];
 
 export function isEditable(name: string): boolean {
-  return !FRAMING.has(name);
+  return !FRAMING_NAMES.has(name);
 }
 
 /** The `Content-Type` without parameters, in lower case. */

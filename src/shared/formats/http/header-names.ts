@@ -33,3 +33,15 @@ export const SELECTOR_NAMES: ReadonlySet<string> = new Set(
     /\s+/,
   ),
 );
+
+/** Framing and hop-by-hop headers (RFC 9110 section 7.6.1). The engine sets them itself, so no filter may change them. */
+export const FRAMING_NAMES: ReadonlySet<string> = new Set([
+  'connection',
+  'content-length',
+  'keep-alive',
+  'proxy-connection',
+  'te',
+  'trailer',
+  'transfer-encoding',
+  'upgrade',
+]);

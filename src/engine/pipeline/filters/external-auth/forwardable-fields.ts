@@ -1,18 +1,8 @@
-const FRAMING: ReadonlySet<string> = new Set([
-  'host',
-  'content-length',
-  'transfer-encoding',
-  'connection',
-  'keep-alive',
-  'proxy-connection',
-  'upgrade',
-  'te',
-  'trailer',
-]);
+import { FRAMING_NAMES } from '../../../../shared/formats/http/header-names.js';
 
 /** Framing headers belong to the codecs, and `host` is the authority, which is always passed. */
 export function isForwardable(name: string): boolean {
-  return !FRAMING.has(name);
+  return !FRAMING_NAMES.has(name) && name !== 'host';
 }
 
 /**
