@@ -74,7 +74,7 @@ describe('a connection to the API server that dies without a word', () => {
     await once(api, 'listening');
     firewall = await ForgetfulFirewall.before(portOf(api));
     const load = () => configFor(`https://localhost:${String(firewall.port)}`);
-    const authentication = new KubeAuthentication(load, systemClock, { pingMs: 50, silenceMs: 400 });
+    const authentication = new KubeAuthentication(load, systemClock, 400);
     client = new HttpKubeClient(authentication, 'test');
   });
 
@@ -99,7 +99,7 @@ describe('a connection to the API server that dies without a word', () => {
     const quiet = new Promise<string>((resolve) => setTimeout(resolve, 1_200, 'still open'));
     expect(await Promise.race([ended, quiet])).to.equal('still open');
     firewall.forget();
-    expect(await ended).to.include('stopped responding');
+    expect(await ended).to.include('connection unresponsive');
     expect(await client.get('/thing')).to.deep.equal({ kind: 'Thing' });
   });
 });

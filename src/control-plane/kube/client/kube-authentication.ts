@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
 import type { RequestOptions } from 'node:https';
-import type { Socket } from 'node:net';
 import type { KubeConfig } from '@kubernetes/client-node/dist/config.js';
 import { HttpMethod, RequestContext } from '@kubernetes/client-node/dist/gen/http/http.js';
 import { Agent, buildConnector, type Dispatcher } from 'undici';
@@ -23,6 +22,9 @@ export interface ApiAccess {
 const FRESH_MS = 10_000;
 /** A rejected credential reloads the configuration, but at most this often. */
 const RELOAD_EVERY_MS = 5_000;
+/** The API server has as long to answer a ping as with client-go. A dead connection is detected within twice that. */
+const PING_MS = 15_000;
+const KEEP_ALIVE_MS = 10_000;
 
 /**
  * Obtains credentials through the library: files, service account, exec plugins, OIDC and proxies. The
@@ -31,17 +33,17 @@ const RELOAD_EVERY_MS = 5_000;
 export class KubeAuthentication {
   readonly #load: () => KubeConfig;
   readonly #clock: Clock;
-  readonly #liveness: LivenessTimes | undefined;
+  readonly #pingMs: number;
   #config: KubeConfig;
   #reloadedAt = -Infinity;
   #access: Promise<ApiAccess> | undefined;
   #accessUntil = -Infinity;
   #pool: { readonly identity: string; readonly dispatcher: Dispatcher | undefined } | undefined;
 
-  constructor(load: () => KubeConfig, clock: Clock, liveness?: LivenessTimes) {
+  constructor(load: () => KubeConfig, clock: Clock, pingMs = PING_MS) {
     this.#load = load;
     this.#clock = clock;
-    this.#liveness = liveness;
+    this.#pingMs = pingMs;
     this.#config = load();
   }
 
@@ -88,7 +90,7 @@ export class KubeAuthentication {
     if (this.#pool?.identity !== identity) {
       const dispatcher = cluster?.proxyUrl
         ? await throughProxy(config, server)
-        : createLiveAgent(options, this.#liveness);
+        : createLiveAgent(options, this.#pingMs);
       const old = this.#pool;
       this.#pool = { identity, dispatcher };
       // The old dispatcher closes when its last watch ends.
@@ -134,57 +136,17 @@ function headersOf(options: RequestOptions): Record<string, string> {
   return headers;
 }
 
-interface LivenessTimes {
-  /** The interval between pings on HTTP/2 connections, in ms. */
-  readonly pingMs: number;
-  /** A connection that received nothing for this long is dead. */
-  readonly silenceMs: number;
-}
-
-/** Like client-go, but a dead connection is detected within 30 s. */
-const DEFAULT_LIVENESS: LivenessTimes = { pingMs: 8_000, silenceMs: 20_000 };
-
 /**
- * Creates an agent whose connections to the API server close when the peer disappears silently, for example
- * when a firewall or load balancer drops the connection or a machine loses power. Requests and watches then
- * fail and continue on new connections. undici sends pings (RFC 9113 section 6.7), but ignores missing
- * acknowledgements.
+ * Creates an agent whose connections close when the API server disappears silently, for example when a firewall drops
+ * the connection. With HTTP/2, undici closes a connection whose ping is unanswered when the next one is due. HTTP/1.1 has
+ * no pings, and a watch may be silent for long, so it relies on TCP keep-alive.
  */
-function createLiveAgent(tls: RequestOptions, times = DEFAULT_LIVENESS): Dispatcher {
+function createLiveAgent(tls: RequestOptions, pingMs: number): Dispatcher {
   const { ca, cert, key, pfx, passphrase, rejectUnauthorized, servername } = tls;
-  const given = { ca, cert, key, pfx, passphrase, rejectUnauthorized, servername };
-  const options = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));
-  const connect = buildConnector({ ...options, keepAlive: true, keepAliveInitialDelay: times.silenceMs / 2 });
+  const listed = { ca, cert, key, pfx, passphrase, rejectUnauthorized, servername };
+  const options = Object.fromEntries(Object.entries(listed).filter(([, value]) => value !== undefined));
   return new Agent({
-    h2Options: { pingInterval: times.pingMs },
-    connect: (target, callback) => {
-      connect(target, (...result) => {
-        const [error, socket] = result;
-        if (error === null) endWhenSilent(socket, times);
-        callback(...result);
-      });
-    },
-  });
-}
-
-const TURNS = 4;
-
-/** HTTP/1.1 has no pings. A watch may be silent for long, so it relies on TCP keep-alive. */
-function endWhenSilent(
-  socket: Socket & { readonly alpnProtocol?: unknown },
-  { silenceMs }: LivenessTimes,
-): void {
-  if (socket.alpnProtocol !== 'h2') return;
-  let read = socket.bytesRead;
-  let quietTurns = 0;
-  // Count timer ticks, not elapsed time: after a stall of this process, data that arrived meanwhile is still
-  // unread.
-  const timer = setInterval(() => {
-    quietTurns = socket.bytesRead === read ? quietTurns + 1 : 0;
-    read = socket.bytesRead;
-    if (quietTurns >= TURNS) socket.destroy(new Error('the API server stopped responding'));
-  }, silenceMs / TURNS).unref();
-  socket.once('close', () => {
-    clearInterval(timer);
+    h2Options: { pingInterval: pingMs },
+    connect: buildConnector({ ...options, keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE_MS }),
   });
 }
