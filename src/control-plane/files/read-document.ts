@@ -344,17 +344,8 @@ function closingPolicy(raw: RawObject, problems: readonly FieldProblem[]): AnyOb
   if (kind !== 'TricksterTrafficPolicy' || !isRecord(spec) || !isRecord(metadata)) return undefined;
   if (!objectRestricts(raw)) return undefined;
   const { name, namespace } = metadata;
-  const targetRefs = usableTargets(spec['targetRefs'] ?? spec['targetRef']);
-  // An invalid selector closes all objects of its kind.
-  const selectors: unknown = spec['targetSelectors'];
-  const targetSelectors = (Array.isArray(selectors) ? selectors : [selectors])
-    .filter(isRecord)
-    .map((selector) =>
-      'problems' in
-      parseObject(kind, { metadata: { name, namespace }, spec: { targetSelectors: [selector] } })
-        ? { kind: selector['kind'] }
-        : selector,
-    );
+  const targetRefs = usableTargets(spec);
+  const targetSelectors = usableSelectors(spec['targetSelectors'], { name, namespace });
   if (targetRefs.length + targetSelectors.length === 0 || typeof name !== 'string') return undefined;
   const closing = {
     ...(targetRefs.length > 0 && { targetRefs }),
@@ -370,8 +361,18 @@ function closingPolicy(raw: RawObject, problems: readonly FieldProblem[]): AnyOb
       );
 }
 
+/** An invalid selector closes all objects of its kind. */
+function usableSelectors(listed: unknown, metadata: object): readonly object[] {
+  const selectors: readonly unknown[] = Array.isArray(listed) ? listed : [listed];
+  return selectors.filter(isRecord).map((selector) => {
+    const parsed = parseObject('TricksterTrafficPolicy', { metadata, spec: { targetSelectors: [selector] } });
+    return 'problems' in parsed ? { kind: selector['kind'] } : selector;
+  });
+}
+
 /** Returns each target that has a kind and a name. Its other fields may be the reason why the policy is invalid. */
-function usableTargets(listed: unknown): readonly object[] {
+function usableTargets(spec: Readonly<Record<string, unknown>>): readonly object[] {
+  const listed = spec['targetRefs'] ?? spec['targetRef'];
   const targets: readonly unknown[] = Array.isArray(listed) ? listed : [listed];
   return targets.filter(isNamedTarget).map(({ kind, name, sectionName }) => ({
     kind,

@@ -110,7 +110,9 @@ export function listsOf(
 ): readonly RevocationList[] {
   return lists.filter((list) => {
     const key = list.digest + issuer.fingerprint256;
-    return signatureChecks.get(key) ?? signatureChecks.getOrAdd(key, isSignedBy(issuer, Buffer.from(list.der)));
+    return (
+      signatureChecks.get(key) ?? signatureChecks.getOrAdd(key, isSignedBy(issuer, Buffer.from(list.der)))
+    );
   });
 }
 

@@ -21,7 +21,8 @@ export function otherSpellings(fields: Fields, name: string): readonly string[] 
 function hyphenatedSpelling(fields: Fields, name: string): readonly string[] {
   if (!isAlias(name)) return NONE;
   const canonical = canonicalName(name);
-  const isSetByGateway = isForged(canonical, false) || canonical === 'content-length' || canonical === 'cdn-loop';
+  const isSetByGateway =
+    isForged(canonical, false) || canonical === 'content-length' || canonical === 'cdn-loop';
   return isSetByGateway || fields.replacedNames?.includes(canonical) === true ? NONE : [canonical];
 }
 
