@@ -25,10 +25,10 @@ export const header = (description: string) => Type.Optional(Type.String({ ...he
 export const headersFor = (description: string) =>
   Type.Optional(mapOf(headerName(), { maxProperties: 64, description }));
 
-/** A key of an object of the same namespace. */
 export const errorStatus = (description: string) =>
   Type.Optional(Type.Integer({ minimum: 400, maximum: 599, description }));
 
+/** A key of an object of the same namespace. */
 export const keyOf = (description: string, key: string) =>
   Type.Optional(
     Type.Object(

@@ -128,7 +128,7 @@ function resolveRevocations(
     const [key, bundle] = [`${namespace}/${name}`, bundles[index]];
     const found = typeof bundle === 'string' && findRevocations(kind, key, scope);
     if (!found) return [];
-    const problems = listProblems(found, bundle, scope).map((one) => `ca.crl of ${kind} ${key} ${one}`);
+    const problems = crlProblems(found, bundle, scope).map((one) => `ca.crl of ${kind} ${key} ${one}`);
     return { lists: found.lists.filter(({ entries }) => entries > 0), problems };
   });
   const revocations = resolved.flatMap(({ lists }) => lists);
@@ -137,7 +137,7 @@ function resolveRevocations(
   return { ...(revocations.length > 0 && { revocations }), ...(text !== '' && { revocationWarning }) };
 }
 
-function listProblems(
+function crlProblems(
   { lists, problem }: Revocations,
   bundle: string,
   { libraries }: Scope,

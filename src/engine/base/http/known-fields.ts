@@ -147,7 +147,7 @@ const DISPATCH: (KnownName | undefined)[] = Array.from({ length: 1024 }, () => u
 const ID_BY_NAME = new Map<string, number>(SINGLE);
 /** A separate ID for the headers that are removed only from requests. */
 export const RESULT = 25;
-/** The ID of all {@link SELECTOR_NAMES}. It has no bit in the mask. */
+/** The shared ID of the headers by which frameworks select a response ({@link SELECTOR_NAMES}). It has no bit in the mask. */
 export const SELECTOR = -1;
 
 function register(name: string, id: number): void {

@@ -291,6 +291,7 @@ export class Reactor {
     return kept;
   }
 
+  /** Handles the first `count` events, and then the deferred watchers from the index `firstDeferred` on. */
   #run(count: number, firstDeferred = 0): void {
     this.#isRunning = true;
     // Under load, waiting for the end of Node's iteration lets more frames share a write.
