@@ -18,8 +18,8 @@ export type NextClients = 'oldest' | 'newest';
  *
  * From a tenth of the limit until no client waits, the worker is congested: it skips compression, and any work for
  * clients that have left. A client is late after the whole limit, and once one that arrived behind late clients is late
- * too, the worker is overloaded. It then refuses the requests that have waited for 40 % of the limit, until none has
- * done so for as long as the limit.
+ * too, the worker is overloaded. It then refuses the requests that have waited for 40 % of the limit, until no client
+ * waits or none has been late for as long as the limit.
  *
  * A burst is therefore no overload, however long it takes to serve.
  */
@@ -93,6 +93,7 @@ export class Overload {
   /** No client is waiting. */
   reset(): void {
     this.isShedding = this.#isCongested = false;
+    this.#overloadedUntil = -Infinity;
     this.#countedSinceMs = undefined;
     this.#lateSince = this.waitingSince = Infinity;
   }

@@ -73,12 +73,11 @@ describe('Overload', () => {
     expect(outcomes.some(({ arrivedAt, isRefused }) => arrivedAt > 10_500 && isRefused)).to.equal(false);
   });
 
-  it('keeps refusing after the queue was empty for a moment, but not after a pause as long as the limit', () => {
-    const refusesAfter = (pauseS: number) =>
-      simulate(1000, [...steady(20_000, 0, 6), ...Array<number>(8000).fill(6000 + 1000 * pauseS)])
-        .slice(-8000)
-        .some(({ isRefused }) => isRefused);
-    expect([refusesAfter(0.5), refusesAfter(1.5)]).to.deep.equal([true, false]);
+  it('refuses nothing of recurring bursts that drain within the limit, even right after an overload', () => {
+    const bursts = [0, 1, 2, 3].flatMap((at) => Array<number>(6000).fill(6500 + 900 * at));
+    const refused = simulate(1000, [...steady(20_000, 0, 6), ...bursts]).filter(({ isRefused }) => isRefused);
+    expect(refused.length).to.be.above(0);
+    expect(refused.some(({ arrivedAt }) => arrivedAt >= 6500)).to.equal(false);
   });
 
   it('is congested from a tenth of the limit until no client waits', () => {
