@@ -22,7 +22,7 @@ export interface ApiAccess {
 const FRESH_MS = 10_000;
 /** A rejected credential reloads the configuration, but at most this often. */
 const RELOAD_EVERY_MS = 5_000;
-/** The API server has as long to answer a ping as with client-go. A dead connection is detected within twice that. */
+/** The API server has as long to answer a ping as with client-go. After GOAWAY, only TCP keep-alive applies. */
 const PING_MS = 15_000;
 const KEEP_ALIVE_MS = 10_000;
 
