@@ -27,7 +27,8 @@ export class AnyProtocolServer {
     { certificate, privateKey }: IssuedCertificate,
   ): Promise<AnyProtocolServer> {
     const handler = reply as never;
-    const plain = createHttpServer(reply);
+    // With the default of 5 s, idle connections would close during a test on a slow machine.
+    const plain = createHttpServer({ keepAliveTimeout: 120_000 }, reply);
     const plain2 = createHttp2Server(handler);
     const secure: Http2SecureServer = createSecureServer(
       // Clients are accepted with or without a certificate.
