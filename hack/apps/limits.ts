@@ -15,6 +15,13 @@ const IMAGES = 30;
 const IMAGE_MS = 300;
 const LIMIT = /\b(?:rateLimits|rate_limiters|concurrency|requestBody|responseRate|response_rates|limit-\w+):/;
 const API_KEY = { 'x-api-key': 'example-key-of-billing' };
+/** The examples of the reference start at `spec` and have no target. */
+const POLICY_HEAD = `apiVersion: trickstercache.org/v1alpha1
+kind: TricksterTrafficPolicy
+metadata: { name: limits, namespace: shop }
+spec:
+  targetRefs: [{ kind: HTTPRoute, name: shop }]
+`;
 
 export const limits: Application = {
   name: 'limits',
@@ -42,7 +49,8 @@ export const limits: Application = {
   },
 };
 
-function setupOf({ text }: CodeBlock): GatewaySetup {
+function setupOf(example: CodeBlock): GatewaySetup {
+  const text = example.text.replace(/^spec:\n/, POLICY_HEAD);
   if (/^apiVersion:/m.test(text)) {
     assert.match(text, /targetRefs:.*name: shop\b/, 'the example does not target the sample application');
     return { objects: parseManifests(text) };
