@@ -8,6 +8,7 @@ import type { TricksterCachePolicy } from '../../control-plane/apis/policy/trick
 import type { PassOutcome } from '../../control-plane/aggregation/control-pass.js';
 import { ASSET_CACHING, MAX_ASSET_PREFIXES } from '../../shared/ir/asset-recipe.js';
 import type { HttpMatch, HttpRule } from '../../shared/ir/http.js';
+import { compareText } from '../../shared/util/collections/collections.js';
 import { routeId } from '../diagnostics/object-ids.js';
 import { PolicyIndex } from '../diagnostics/policy-index.js';
 import type { AssetAdvice } from '../management/api/advice.js';
@@ -40,13 +41,17 @@ export function adviseAssets(
   served?: PassOutcome | 'proxy',
 ): AssetAdvice | undefined {
   if (!served || found.length === 0) return undefined;
-  const sorted = found.toSorted((a, b) => b.savedRequests - a.savedRequests);
+  const sorted = found.toSorted(
+    (a, b) => b.savedRequests - a.savedRequests || compareText(a.prefix, b.prefix),
+  );
   const directories = sorted.filter(({ whyNot }) => !whyNot).slice(0, MAX_ASSET_PREFIXES);
   const prefixes = directories.map(({ prefix, savedRequests, files }) => {
     return { prefix, savedRequests, files: [...new Set(files.map(({ path }) => path))].slice(0, 3) };
   });
   const withheld = sorted.flatMap(({ prefix, whyNot }) => (whyNot ? `${prefix}: ${whyNot}` : []));
-  const advice = { prefixes, withheld: withheld.slice(0, MAX_ASSET_PREFIXES) };
+  const unlisted = withheld.splice(MAX_ASSET_PREFIXES).length;
+  if (unlisted > 0) withheld.push(`and ${unlisted} more`);
+  const advice = { prefixes, withheld };
   if (prefixes.length === 0) return { ...advice, confirm: [] };
   const hasLogin = directories.some(({ files }) => files.some(({ isIdentified }) => isIdentified));
   const confirm = [

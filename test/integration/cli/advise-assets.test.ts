@@ -271,9 +271,16 @@ describe('the rule for assets that advise prints', function () {
     it(`promises no saving for requests that bypass the cache: ${site}`, () => {
       expect(advice.get(site)?.prefixes).to.deep.equal([]);
       expect(advice.get(site)?.withheld.join('\n')).to.contain(
-        `/static: the request header ${header} prevents storing: the policy's bypass lists it`,
+        `/deep/er: the request header ${header} prevents storing: the policy's bypass lists it`,
       );
     });
+
+  it('lists withheld directories with equal savings by name, and counts those beyond the limit', () => {
+    const { withheld } = advice.get('cookie-bypass')!;
+    const prefixes = withheld.slice(0, -1).map((line) => line.split(':')[0]);
+    expect(prefixes).to.have.length(15).and.deep.equal(prefixes.toSorted());
+    expect(withheld.at(-1)).to.equal('and 2 more');
+  });
 
   it('says why a directory is withheld', () => {
     expect(advice.get('plain')?.withheld).to.include.members([

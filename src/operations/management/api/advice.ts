@@ -37,7 +37,7 @@ export interface RouteAdvice {
 /** The advice on caching a route's static files. It has `manifests`, `flags` or `whyNot`, unless no prefix was found. */
 export interface AssetAdvice {
   readonly prefixes: readonly { prefix: string; savedRequests: number; files: readonly string[] }[];
-  /** Directories with static files that are not suggested, each with the reason. */
+  /** Directories with static files that are not suggested, each with the reason. A last line counts any that are left out. */
   readonly withheld: readonly string[];
   readonly confirm: readonly string[];
   /** The objects to apply, as YAML. */
