@@ -21,7 +21,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: origin
-          image: trickster-gateway:0.12.1
+          image: trickster-gateway:0.13.0
           args: [demo-origin, --port, '8080']
           ports:
             - { name: http, containerPort: 8080 }
