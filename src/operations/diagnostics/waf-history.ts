@@ -4,6 +4,7 @@ import type { WafEvent } from '../../shared/ir/waf-finding.js';
 import type { Metrics } from '../../shared/telemetry/metrics.js';
 import type { Problem } from '../management/api/overview.js';
 import { compactJson, type Handler } from '../management/management-server.js';
+import { routeId } from './object-ids.js';
 
 const MAX_EVENTS = 1_000;
 const MAX_LISTED = 200;
@@ -57,7 +58,8 @@ export class WafHistory {
       const labels = this.#series.has(key) ? { policy, rule, field } : { policy, rule: 'other', field: '' };
       this.#metrics.increment('wafRuleMatches', labels, count);
     }
-    if (events.length > 0) this.#events = [...this.#events, ...events].slice(-MAX_EVENTS);
+    const added = events.map((event) => ({ ...event, route: routeId(event.route) }));
+    if (added.length > 0) this.#events = [...this.#events, ...added].slice(-MAX_EVENTS);
     this.#problems.set(thread, problems);
   }
 }

@@ -169,6 +169,7 @@ describeWithModSecurity('the web application firewall', () => {
       ]);
       const exclusion = { host: 'plain.test', path: '/find', rules: [942100], arguments: ['q'] };
       expect(parse(finding.exclusion ?? '')).to.deep.equal(exclusion);
+      expect(finding.route).to.match(/^HTTPRoute\/[a-z-]+\/plain$/);
       expect(JSON.stringify(finding)).not.to.contain('canary');
       const metrics = await read(fixture, '/metrics');
       expect(metrics).to.match(
