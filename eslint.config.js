@@ -11,7 +11,26 @@ const filesWithStreams = globSync('{src,controllers,test,hack}/**/*.ts', {
   exclude: ['hack/*/node_modules'],
 }).filter((file) => /from 'rxjs|\w\$[.,:;) ]/.test(readFileSync(new URL(file, import.meta.url), 'utf8')));
 
+/** The types of objects that live for one request. `object` and `WeakKey` would hide them. */
+const REQUEST_TYPE =
+  ':matches(TSObjectKeyword, TSTypeReference[typeName.name=/Exchange|^(SlotOwner|WeakKey|RequestHead|ReceivedRequest|Fields|FieldList)$/])';
+const WEAK_COLLECTION =
+  ':matches(NewExpression[callee.name=/^Weak(Map|Set)$/], CallExpression[callee.name="perObject"])';
+const KEY_TYPE = `:matches(${WEAK_COLLECTION}, TSTypeReference[typeName.name=/^Weak(Map|Set)$/]) > TSTypeParameterInstantiation > :first-child`;
+
+const WEAK_REQUEST_STATE = {
+  selector: [
+    `${KEY_TYPE}${REQUEST_TYPE}`,
+    `${KEY_TYPE} ${REQUEST_TYPE}`,
+    'NewExpression[callee.name=/^Weak(Map|Set)$/]:not([typeArguments])',
+    `CallExpression[callee.name="perObject"] > :function > .params ${REQUEST_TYPE}`,
+  ].join(', '),
+  message:
+    'State of a request belongs in a Slot of its exchange (slot.ts). A weak collection must name a key type that outlives requests.',
+};
+
 const UNSAFE_IN_WORKERS = [
+  WEAK_REQUEST_STATE,
   {
     selector: ':function :matches(NewExpression, CallExpression)[callee.name="RegExp"]',
     message:

@@ -1,7 +1,11 @@
 import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/compiled-control.js';
 import { CONTINUE, type StepOutcome } from '../../engine/pipeline/exchange/steps/step-outcome.js';
 import type { PipelineExchange } from '../../engine/pipeline/exchange/exchange.js';
-import { ErrorPages, type GivenPage } from '../../engine/pipeline/exchange/gateway-responses/error-pages.js';
+import {
+  ErrorPages,
+  type GivenPage,
+  ERROR_PAGES,
+} from '../../engine/pipeline/exchange/gateway-responses/error-pages.js';
 import type { ErrorPageSet } from './config.js';
 import { ErrorPageService, type PageServices } from './error-page-service.js';
 
@@ -24,12 +28,12 @@ export class ErrorPageStep implements CompiledControl {
   }
 
   admit(exchange: PipelineExchange): StepOutcome {
-    const above = exchange.errorPages;
+    const above = ERROR_PAGES.get(exchange);
     if (above !== this.#above) {
       this.#above = above;
       this.#pages = new ErrorPages(this.#given, above);
     }
-    exchange.errorPages = this.#pages;
+    ERROR_PAGES.set(exchange, this.#pages);
     return CONTINUE;
   }
 }

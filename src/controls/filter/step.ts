@@ -32,6 +32,7 @@ import { CPU_LIMIT_EXCEEDED, MAX_CPU_MS } from '../../shared/util/cpu-meter.js';
 import type { FilterControl } from './config.js';
 import { guardTrailers } from '../../engine/pipeline/exchange/message/field-spellings.js';
 import { isNotChecksum } from '../../engine/pipeline/exchange/message/request-trailers.js';
+import { Slot } from '../../engine/pipeline/exchange/slot.js';
 
 /** For each filter and worker. */
 const LOG_LINES_PER_SECOND = 10;
@@ -72,7 +73,7 @@ class Filter implements CompiledControl {
    * The exchanges that get an error from this filter, which does not pass through it again. A failure on a backend's
    * response is not among them, because the cache may serve a stale response instead.
    */
-  readonly #failed = new WeakSet<FilterExchange>();
+  readonly #failed = new Slot<true>();
   #reportedAt = -Infinity;
   #logSecond = 0;
   #logLines = 0;
@@ -107,7 +108,7 @@ class Filter implements CompiledControl {
     if (!fault && !call.response) return CONTINUE;
     if (fault) {
       const { cause, status, detail } = this.#fail(fault).failure;
-      this.#failed.add(exchange);
+      this.#failed.set(exchange, true);
       exchange.refuse(cause, detail, { status });
     } else if (call.response) this.#send(exchange, call.response, call.body);
     return RESPONDED;
@@ -122,10 +123,10 @@ class Filter implements CompiledControl {
       isStoredApart(head.fields, audienceOf(exchange))
     )
       head.fields.remove('cdn-cache-control');
-    if (!this.hasResponseHook || this.#failed.has(exchange) || isDenied(exchange)) return;
+    if (!this.hasResponseHook || this.#failed.get(exchange) || isDenied(exchange)) return;
     const failure = this.#run('onResponse', new FilterCall('onResponse', exchange, head), exchange);
     if (!failure) return;
-    this.#failed.add(exchange);
+    this.#failed.set(exchange, true);
     throw failure;
   }
 

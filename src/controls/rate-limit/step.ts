@@ -4,12 +4,14 @@ import type {
   OtherLimits,
 } from '../../engine/pipeline/access/compiled-control.js';
 import { DenialRecorder } from '../../engine/pipeline/access/denial-recorder.js';
-import { BackendQuota } from '../../engine/pipeline/exchange/backend/backend-quota.js';
+import { BackendQuota, BACKEND_QUOTA } from '../../engine/pipeline/exchange/backend/backend-quota.js';
 import type { Snapshot } from '../../engine/pipeline/exchange/steps/request-edits.js';
 import {
   type RateCharge,
   type RateRefusal,
   withLongestWait,
+  RATE_LIMIT_HEADER,
+  RATE_CHARGES,
 } from '../../engine/pipeline/exchange/steps/rate-charges.js';
 import { failureOf } from '../../engine/pipeline/exchange/gateway-responses/failure.js';
 import { CONTINUE, RESPONDED, type StepOutcome } from '../../engine/pipeline/exchange/steps/step-outcome.js';
@@ -134,11 +136,12 @@ export class RateGuard implements CompiledControl {
   }
 
   respond(exchange: LimitExchange, head: ResponseHead): void {
-    if (exchange.rateLimit === '' || this.#denials.isDetecting) return;
+    const header = RATE_LIMIT_HEADER.get(exchange);
+    if (!header || this.#denials.isDetecting) return;
     head.fields.addBlock(this.#policyField);
-    if (exchange.hasRateLimitHeader) return;
-    head.fields.add('ratelimit', exchange.rateLimit);
-    exchange.hasRateLimitHeader = true;
+    if (header.isSent) return;
+    head.fields.add('ratelimit', header.value);
+    header.isSent = true;
   }
 
   #keyOf(exchange: LimitExchange, request: Snapshot): CountKey {
@@ -158,7 +161,7 @@ export class RateGuard implements CompiledControl {
   }
 
   #defer(exchange: LimitExchange, key: CountKey, shownKey: string | undefined): void {
-    (exchange.quota ??= new BackendQuota()).add({
+    (BACKEND_QUOTA.get(exchange) ?? BACKEND_QUOTA.set(exchange, new BackendQuota())).add({
       peek: () => (this.#denials.isDetecting ? undefined : this.#peek(key)),
       take: () => (this.#denials.isPreempted(exchange) ? undefined : this.#take(exchange, key)),
       refuses: () => this.#denials.refusesRequest(exchange, shownKey),
@@ -194,7 +197,7 @@ export class RateGuard implements CompiledControl {
     });
     if (resetMs === undefined) return undefined;
     if (left < 0) return this.#refusal(resetMs);
-    exchange.charges = new Charge(table, key, exchange.charges, this.#detectingPolicy);
+    RATE_CHARGES.set(exchange, new Charge(table, key, RATE_CHARGES.get(exchange), this.#detectingPolicy));
     if (this.#limit.headers && !this.#denials.isDetecting) this.#record(exchange, left, secondsOf(resetMs));
     return undefined;
   }
@@ -206,7 +209,11 @@ export class RateGuard implements CompiledControl {
       this.#headerSuffix = `;t=${String(seconds)}`;
     }
     const element = this.#headerPrefix + String(left) + this.#headerSuffix;
-    exchange.rateLimit = exchange.rateLimit === '' ? element : `${exchange.rateLimit}, ${element}`;
+    const { value, isSent = false } = RATE_LIMIT_HEADER.get(exchange) ?? {};
+    RATE_LIMIT_HEADER.set(exchange, {
+      value: value === undefined ? element : `${value}, ${element}`,
+      isSent,
+    });
   }
 
   #acquireSlot(exchange: LimitExchange, key: CountKey): RateRefusal | undefined {

@@ -13,10 +13,14 @@ import {
 } from '../../shared/formats/http/rewrite-instruction.js';
 import type { Rewriter } from './config.js';
 import { Template } from './template.js';
-import { hasUrlDerivedAuthority } from '../../engine/pipeline/exchange/sent-authority.js';
+import {
+  hasUrlDerivedAuthority,
+  URL_DERIVED_AUTHORITY,
+} from '../../engine/pipeline/exchange/sent-authority.js';
 import { noteUrlDerivedRewrite } from '../../engine/cache/keys/cache-keys.js';
 import { parseReplacement, rewriteTarget } from '../../shared/formats/http/rewrite-target.js';
 import { createsParentSegment } from '../../shared/formats/http/path-readings.js';
+import { HAS_PROXY_PASS } from '../../engine/pipeline/exchange/steps/step-slots.js';
 
 /** Edits query parameters in place. Untouched parameters stay as they were sent. */
 class QueryEdit {
@@ -95,7 +99,7 @@ export class RequestRewriter implements CompiledControl {
     const isHostDerived = hasUrlDerivedAuthority(exchange);
     if (this.apply(exchange) === RESPONDED) return RESPONDED;
     // The instructions for the host use only their own words and the previous host.
-    if (isHostDerived) exchange.urlDerivedAuthority = exchange.request.authority;
+    if (isHostDerived) URL_DERIVED_AUTHORITY.set(exchange, exchange.request.authority);
     if (before !== undefined) noteUrlDerivedRewrite(exchange, before);
     return CONTINUE;
   }
@@ -203,7 +207,7 @@ function expandPath(text: string): Edit {
 
 function forOwnBackends(edit: Edit): Edit {
   return (request, exchange, captures) => {
-    if (exchange.hasProxyPass !== true) edit(request, exchange, captures);
+    if (HAS_PROXY_PASS.get(exchange) !== true) edit(request, exchange, captures);
   };
 }
 

@@ -14,6 +14,7 @@ import type { UriLookup } from './keys/variants.js';
 import type { TierAddress } from './tiers/lower-tier.js';
 import { reliableValidators } from './semantics/conditional.js';
 import { removeEverySpelling } from '../pipeline/exchange/message/field-spellings.js';
+import { FILTER_EFFECTS } from '../pipeline/exchange/steps/step-slots.js';
 
 /** A GET or HEAD request that is looked up in the store. */
 export interface CacheRequest extends UriLookup {
@@ -107,7 +108,7 @@ export function unconditionalGet({ request }: Exchange): PlainRequestHead {
 
 /** Makes the request conditional, so that the backend validates the stored response (RFC 9111 §4.3.1). */
 export function addValidators(request: Fields, stored: StoredResponse, sender: CacheRequest): void {
-  const { filterEffects } = sender.exchange;
+  const filterEffects = FILTER_EFFECTS.get(sender.exchange);
   // A 304 lacks the headers that a filter decides by, and would undo its changes.
   if (filterEffects && filterEffects.backendHooks.length > 0) return;
   if (sender.needsBody || !mayValidate(sender, stored)) return;

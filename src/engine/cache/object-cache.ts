@@ -49,6 +49,7 @@ import { entryKeyOf, Requester } from './sharing/requester.js';
 import { SliceServer } from './slices/slice-server.js';
 import { isSliced, wholeOnly } from './slices/sliced-response.js';
 import type { CacheStore, StoredObject } from './stores/cache-store.js';
+import { Slot } from '../pipeline/exchange/slot.js';
 
 export interface ObjectCacheOptions extends CacheStores {
   readonly timers: TimerWheel;
@@ -74,7 +75,7 @@ export class ObjectCache implements ResponseCache {
   readonly #slices: SliceServer;
   readonly #assets: VerifiedAssets;
   /** The requests that have already found a body on disk to be lost. */
-  readonly #readmitted = new WeakSet<Exchange>();
+  readonly #readmitted = new Slot<true>();
 
   constructor(options: ObjectCacheOptions) {
     const { background, timers, now = Date.now, sharedTable = OWN_TABLE } = options;
@@ -294,10 +295,10 @@ export class ObjectCache implements ResponseCache {
     if (!route || !backend?.policy) return;
     // The body may have been meant to replace an error that the backend is still sending.
     exchange.abandonFetch();
-    const verdict = this.#readmitted.has(exchange)
+    const verdict = this.#readmitted.get(exchange)
       ? this.#pass(exchange, new BypassTap(this.#plans.of(route.rule, backend, backend.policy), 'miss'))
       : this.admit(exchange);
-    this.#readmitted.add(exchange);
+    this.#readmitted.set(exchange, true);
     if (verdict !== TAKEN) exchange.forward();
   };
 

@@ -15,6 +15,7 @@ import type { FilterHook } from '../../shared/ir/filter-program.js';
 import { messageOf } from '../../shared/util/errors.js';
 import { readTestFile, type TestCase } from './test-file.js';
 import type { UpstreamTarget } from '../../engine/pipeline/exchange/backend/upstream.js';
+import { FILTER_EFFECTS } from '../../engine/pipeline/exchange/steps/step-slots.js';
 
 const TAG_FIELD = 'cache-tag';
 const DEFAULT_ORIGIN = 'https://example.com';
@@ -82,7 +83,7 @@ function runCase(
     if (!own) run('onBackendResponse', response);
     const stored = { ttl: ttlOf(response.fields), tags: tagsOf(response.fields, [TAG_FIELD]).map(decoded) };
     run('onResponse', response);
-    const { backend, cache } = subject.filterEffects ?? {};
+    const { backend, cache } = FILTER_EFFECTS.get(subject) ?? {};
     return {
       ...stored,
       status: response.status,
@@ -129,7 +130,7 @@ function subjectOf(request: NonNullable<TestCase['request']>, backends: readonly
       backends: { entries: backends.map((name) => ({ ...NO_BACKEND, upstream: upstreamNamed(name) })) },
     },
     backend: undefined,
-    filterEffects: undefined,
+    slots: undefined,
     cpuMs: 0,
   };
 }

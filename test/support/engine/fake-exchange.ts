@@ -16,7 +16,6 @@ import { WRITTEN, type WriteOutcome } from '../../../src/engine/transport/transp
 import type { ResponsePace } from '../../../src/engine/pipeline/exchange/body/byte-allowance.js';
 import type { DownstreamContext } from '../../../src/engine/pipeline/exchange/downstream/downstream.js';
 import type { Termination } from '../../../src/engine/pipeline/exchange/exchange-record.js';
-import type { ErrorPages } from '../../../src/engine/pipeline/exchange/gateway-responses/error-pages.js';
 import type {
   Exchange,
   RequestBodyTap,
@@ -48,17 +47,12 @@ export class FakeExchange implements Exchange {
   backend: BackendEntry | undefined;
   closed = false;
   isHeldUp = false;
-  filterEffects: Exchange['filterEffects'] = undefined;
   cacheResult = '';
   cdnLoop = '';
-  rateLimit = '';
-  hasRateLimitHeader = false;
-  charges: Exchange['charges'];
-  errorPages: ErrorPages | undefined;
   trace: TraceContext | undefined = undefined;
   caller: Caller | undefined;
   credentials: Exchange['credentials'];
-  sessionCookies: Exchange['sessionCookies'];
+  slots: Exchange['slots'];
   cpuMs = 0;
   tap: ResponseTap | undefined;
 

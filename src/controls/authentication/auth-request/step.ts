@@ -46,6 +46,7 @@ import {
   describeRequest,
   type RoutedRequest,
 } from '../../../engine/pipeline/exchange/authentication/request-description.js';
+import { STEP_HISTORY } from '../../../engine/pipeline/exchange/steps/step-history.js';
 
 export interface AuthRequestOptions extends Omit<Revealed<AuthRequest>, 'type' | 'service' | 'memory'> {
   readonly upstream: () => UpstreamTarget | undefined;
@@ -286,7 +287,9 @@ export class ServiceAuthenticator implements Authenticator {
   }
 
   /** The client's `Proxy-Authorization`, and its values of the headers that this service returns. Other steps see neither. */
-  #claimsOf({ history, request, credentials }: SnippetExchange): FieldList | undefined {
+  #claimsOf(exchange: SnippetExchange): FieldList | undefined {
+    const { request, credentials } = exchange;
+    const history = STEP_HISTORY.get(exchange);
     if (!history?.claims && !request.proxyAuthorization) return undefined;
     const claims = new FieldList([
       ...selectHeaders(fieldsForService(request, credentials), [PROXY_AUTHORIZATION]),

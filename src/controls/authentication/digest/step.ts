@@ -14,6 +14,7 @@ import { type MethodStep, onlyValue, quoted, usersOf } from '../authenticator.js
 import { IdentityFields } from '../../../engine/pipeline/exchange/message/identity-fields.js';
 import type { DigestAuth } from './config.js';
 import { UsedNonces, createNonceMemory } from './used-nonces.js';
+import { Slot } from '../../../engine/pipeline/exchange/slot.js';
 
 const LIFETIME_MS = 60_000;
 const PURPOSE = 'digest nonce';
@@ -61,7 +62,7 @@ export class DigestAuthenticator implements Authenticator {
   readonly #options: DigestOptions;
   readonly #nobody = randomBytes(16).toString('hex');
   /** A request that is checked again, after a snippet has rerouted it, is no replay. */
-  readonly #allowed = new WeakSet<AuthExchange>();
+  readonly #allowed = new Slot<true>();
 
   constructor(options: DigestOptions) {
     this.#options = options;
@@ -94,9 +95,9 @@ export class DigestAuthenticator implements Authenticator {
     );
     if (!isRight || !isSameTarget(given('uri'), originalPath)) return this.#challenge('');
     // Section 3.3: with `stale`, a browser retries without prompting its user.
-    if (!this.#allowed.has(exchange) && !nonces.use(given('nonce'), given('nc')))
+    if (!this.#allowed.get(exchange) && !nonces.use(given('nonce'), given('nc')))
       return this.#challenge(', stale=true');
-    this.#allowed.add(exchange);
+    this.#allowed.set(exchange, true);
     return {
       allowed: true,
       user,

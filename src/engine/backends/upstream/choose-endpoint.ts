@@ -2,7 +2,11 @@
 import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import { hashText } from '../../../shared/util/hash.js';
 import { isIdempotent } from '../../pipeline/exchange/attempts/retry-rules.js';
-import type { BalancingSubject, SlotUsage } from '../../pipeline/exchange/backend/upstream.js';
+import {
+  type BalancingSubject,
+  type SlotUsage,
+  QUERY_HASH,
+} from '../../pipeline/exchange/backend/upstream.js';
 import { addressOf, isSameEndpoint } from '../../pipeline/exchange/attempts/endpoint-names.js';
 import type { EndpointHealth, Reachable } from '../../pipeline/exchange/attempts/reachability.js';
 import type { ResponseTap } from '../../pipeline/exchange/exchange.js';
@@ -61,8 +65,10 @@ export function defaultPickers<M extends Reachable>(
   rotations: Pickers<M>,
   subject: (BalancingSubject & { readonly tap?: Pick<ResponseTap, 'isRepeat'> | undefined }) | undefined,
 ): Pickers<M> {
-  if (!subject || !('request' in subject) || subject.queryHash === undefined) return rotations;
-  const { queryHash, tap } = subject;
+  if (!subject || !('request' in subject)) return rotations;
+  const queryHash = QUERY_HASH.get(subject);
+  if (queryHash === undefined) return rotations;
+  const { tap } = subject;
   const keyed = (picker: Picker<M> | undefined): Picker<M> | undefined =>
     picker && byHash(picker, queryHash, tap?.isRepeat === true);
   return { ...rotations, near: keyed(rotations.near), far: keyed(rotations.far) };

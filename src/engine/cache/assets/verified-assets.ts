@@ -32,6 +32,7 @@ import { failureOf, recordFailure } from './failed-assets.js';
 import { maxBytesOf } from './repeat-tap.js';
 import { Repeats, type RepeatsServices } from './repeats.js';
 import { strangerRequestOf } from './stranger-request.js';
+import { FILTER_EFFECTS } from '../../pipeline/exchange/steps/step-slots.js';
 
 const VERIFYING = { detail: 'verifying' } as const;
 
@@ -181,7 +182,8 @@ function gainsFromRepeat({ requester, plan }: CacheRequest, response: ArrivedRes
 
 /** False if the repeat, or the handling of its response, could depend on the visitor. */
 function mayRepeat({ exchange, plan }: CacheRequest): boolean {
-  const { cacheDirectives, filterEffects } = exchange;
+  const { cacheDirectives } = exchange;
+  const filterEffects = FILTER_EFFECTS.get(exchange);
   if (cacheDirectives?.refusal ?? cacheDirectives?.snippet ?? filterEffects?.backendHooks[0]) return false;
   // A parameter that is not in the key may be a token.
   if (plan.keys.ignoresPartOfQuery(exchange)) return false;

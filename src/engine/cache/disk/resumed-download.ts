@@ -8,6 +8,7 @@ import { signsConditions, unconditionalGet } from '../cache-request.js';
 import type { ByteRange } from '../semantics/byte-ranges.js';
 import { strongValidatorOf } from '../slices/sliced-response.js';
 import { fieldOf, type StoredResponse } from '../stored-response.js';
+import { BACKEND_QUOTA } from '../../pipeline/exchange/backend/backend-quota.js';
 
 /** Each endpoint may have a validator of its own for the same file, so this many are asked for the stored version. */
 const MAX_ATTEMPTS = 8;
@@ -121,7 +122,7 @@ export class ResumedDownload implements ResponseSource, ResponseTap {
     const head = unconditionalGet(this.#client);
     if (last !== Infinity) head.fields.set('range', `bytes=${first}-${last}`);
     this.#state = 'fetching';
-    this.#client.quota?.charge();
+    BACKEND_QUOTA.get(this.#client)?.charge();
     this.#background.fetch(this.#client, head, this);
   }
 

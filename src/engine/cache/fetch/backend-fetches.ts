@@ -13,6 +13,7 @@ import { isSliced, wholeOnly } from '../slices/sliced-response.js';
 import type { StoredObject } from '../stores/cache-store.js';
 import { FetchTap } from './fetch-tap.js';
 import { Fetch, type FetchServices } from './fetch.js';
+import { BACKEND_QUOTA } from '../../pipeline/exchange/backend/backend-quota.js';
 
 /** Why the request goes to the backend, and the response to validate. */
 export interface FetchCause {
@@ -129,5 +130,5 @@ export class BackendFetches {
 
 /** A later client then starts the refresh. Nobody waits for a refresh, so it must not queue ahead of clients. */
 function mustPostponeRefresh({ exchange }: CacheRequest, background: BackgroundFetcher): boolean {
-  return exchange.quota?.isExhausted === true || background.hasWaiting?.(exchange) === true;
+  return BACKEND_QUOTA.get(exchange)?.isExhausted === true || background.hasWaiting?.(exchange) === true;
 }

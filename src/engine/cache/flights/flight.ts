@@ -14,6 +14,7 @@ import {
 import type { Description, StoredResponse } from '../stored-response.js';
 import type { CacheKey } from '../stores/cache-key.js';
 import type { LiveBody } from './live-body.js';
+import { BACKEND_QUOTA } from '../../pipeline/exchange/backend/backend-quota.js';
 
 /** A response that is still arriving, for requests that can stream it at once. */
 export interface Arriving {
@@ -198,7 +199,7 @@ export class Flight {
     this.#arriving = undefined;
     this.#announced = undefined;
     // A request that the firewall or a rate limit has refused says nothing about the backend.
-    if (!leader?.checks?.refusal && !leader?.quota?.refusal) this.#failures++;
+    if (!leader?.checks?.refusal && !(leader && BACKEND_QUOTA.get(leader)?.refusal)) this.#failures++;
     const next = this.#failures < MAX_FAILURES ? this.#next() : undefined;
     if (next) this.#lead(next);
     else this.end(this.#next() ? ALONE : FAILED);

@@ -20,6 +20,8 @@ import { type CacheKey, cacheKeyOf, RecentKeys } from '../stores/cache-key.js';
 import { fnv1a, fnv1aAfter } from '../../../shared/util/hash.js';
 import { anyNameTest, type NameTest } from '../../../shared/util/text/name-test.js';
 import { canonicalName, SELECTOR_NAMES } from '../../../shared/formats/http/header-names.js';
+import { Slot } from '../../pipeline/exchange/slot.js';
+import { FILTER_EFFECTS } from '../../pipeline/exchange/steps/step-slots.js';
 
 /** The number of hosts whose key prefixes are cached. */
 const KEPT_HOSTS = 1024;
@@ -34,12 +36,12 @@ const URL_SELECTOR = /^x-.*-(?:path|ur[il])$/;
 
 const recentKeys = new RecentKeys(256);
 
-const urlDerivedTargets = new WeakMap<StepExchange, string>();
+const URL_DERIVED_TARGET = new Slot<string>();
 
 /** Records that a step has rewritten the target `before` in a way that depends on nothing but that target. */
 export function noteUrlDerivedRewrite(exchange: StepExchange, before: string): void {
-  if (before === (urlDerivedTargets.get(exchange) ?? exchange.originalPath))
-    urlDerivedTargets.set(exchange, exchange.request.path);
+  if (before === (URL_DERIVED_TARGET.get(exchange) ?? exchange.originalPath))
+    URL_DERIVED_TARGET.set(exchange, exchange.request.path);
 }
 
 /** Returns the name of the listener that received a request. It is the same in every process that shares the cache. */
@@ -132,8 +134,9 @@ export class CacheKeys {
   }
 
   /** Whether the key ignores or reorders parameters that the backend receives. A URL that a filter has chosen may ignore anything. */
-  ignoresPartOfQuery({ originalPath, filterEffects }: Exchange): boolean {
-    if (filterEffects?.cache.keyUrl) return true;
+  ignoresPartOfQuery(exchange: Exchange): boolean {
+    const { originalPath } = exchange;
+    if (FILTER_EFFECTS.get(exchange)?.cache.keyUrl) return true;
     const target = withoutParameters(originalPath, this.#isStripped);
     return withChosenQuery(target, this.#query) !== target;
   }
@@ -171,7 +174,7 @@ export class CacheKeys {
   #rewrittenPart(exchange: Exchange, target: string): string {
     const { request } = exchange;
     if (request.path === target) return '';
-    const expected = (this.#isStripped ? undefined : urlDerivedTargets.get(exchange)) ?? target;
+    const expected = (this.#isStripped ? undefined : URL_DERIVED_TARGET.get(exchange)) ?? target;
     return keyPart(request.path.slice(0, request.queryStart)) + this.#rewrittenQueryPart(exchange, expected);
   }
 
@@ -293,7 +296,7 @@ export function cacheUriOf(
 
 /** The URI that a filter has chosen for the cache key, in the same spelling. */
 export function chosenUriOf(exchange: Exchange): string | undefined {
-  const keyUrl = exchange.filterEffects?.cache.keyUrl;
+  const keyUrl = FILTER_EFFECTS.get(exchange)?.cache.keyUrl;
   return keyUrl && cacheUriOf(exchange, keyUrl.target);
 }
 

@@ -13,6 +13,7 @@ import { bypassOf } from './serving-gate.js';
 import { assessResult, type SentResponse } from './storability.js';
 import { tenantOf } from './tenants.js';
 import type { QueryPermit, ResponseTerms, SharedResult, StoringTerms } from './verdicts.js';
+import { FILTER_EFFECTS } from '../../pipeline/exchange/steps/step-slots.js';
 
 interface QueryPlan {
   readonly policy: CachePolicy;
@@ -63,7 +64,7 @@ export function permitResult(
     plan,
   } = query;
   // A background fetch has the filter decisions of the client request that started it.
-  const refusal = (fetch.cacheDirectives ?? fetch.filterEffects?.cache)?.refusal;
+  const refusal = (fetch.cacheDirectives ?? FILTER_EFFECTS.get(fetch)?.cache)?.refusal;
   if (refusal !== undefined) return refusal;
   const changed = fields.toList();
   plan.responseOperations?.apply(changed);

@@ -34,6 +34,7 @@ import { SlicedBodySource } from './sliced-body-source.js';
 import { isSliced, sliceAt, sliceBytesOf, wholeOf } from './sliced-response.js';
 import { Span } from './span.js';
 import { StoredSlices } from './stored-slices.js';
+import { Slot } from '../../pipeline/exchange/slot.js';
 
 /** How long range requests are passed to the backend for a resource that cannot be sliced. */
 const UNSLICED_MS = 60_000;
@@ -69,7 +70,7 @@ export class SliceServer implements RangeFetcher, SliceHost {
   /** The spans that further requests can read along with, by `StoredSlices.name`. */
   readonly #spans = new Map<string, Set<Span>>();
   /** The requests that the slices could not serve. If their fetch fails too, the second tier is not searched again. */
-  readonly #forwarded = new WeakSet<Exchange>();
+  readonly #forwarded = new Slot<true>();
   #spanCount = 0;
 
   constructor(services: SliceServices) {
@@ -146,7 +147,7 @@ export class SliceServer implements RangeFetcher, SliceHost {
   #loadFromTier(before: Reading): boolean {
     const { request, outcome, slices } = before;
     const [missing] = this.#missingOf(before);
-    if (!missing || this.#forwarded.has(request.exchange)) return false;
+    if (!missing || this.#forwarded.get(request.exchange)) return false;
     return slices.loadFromTier(missing, (found) => {
       if (request.exchange.closed) return;
       const isNamed = found !== 'none' && outcome.cacheStatus === 'hit';
@@ -265,7 +266,7 @@ export class SliceServer implements RangeFetcher, SliceHost {
   }
 
   startOver({ request, conditions }: Pick<Fetch, 'request' | 'conditions'>): void {
-    this.#forwarded.add(request.exchange);
+    this.#forwarded.set(request.exchange, true);
     this.#services.startOver(request, conditions);
   }
 

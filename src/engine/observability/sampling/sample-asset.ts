@@ -10,6 +10,7 @@ import { bypassOf } from '../../cache/sharing/serving-gate.js';
 import { isIdentified } from '../../pipeline/exchange/exchange-record.js';
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
+import { RESPONSE_OBSERVER } from '../../pipeline/exchange/steps/step-slots.js';
 
 const MAX_PATH_LENGTH = 256;
 
@@ -27,7 +28,7 @@ export function sampleAsset(
   let response:
     | { readonly key: string; readonly isShareable: boolean; readonly body: BodyDigest | undefined }
     | undefined;
-  exchange.observeResponse = (chunk, head) => {
+  RESPONSE_OBSERVER.set(exchange, (chunk, head) => {
     if (head && head.status < 500 && head.status !== 206) {
       const isShareable = mayShare(originalPath, head);
       const variant = selectorsOf(head.fields.getAll('vary'), request.fields).filter(
@@ -50,7 +51,7 @@ export function sampleAsset(
       hasDiffered: false,
       isBehindLogin,
     });
-  };
+  });
 }
 
 function couldBeSaved(exchange: Exchange): boolean {

@@ -14,7 +14,7 @@ import {
 } from '../../../shared/ir/request-order.js';
 import type { StepExchange } from '../exchange/exchange.js';
 import { removeEverySpelling } from '../exchange/message/field-spellings.js';
-import { historyOf } from '../exchange/steps/step-history.js';
+import { historyOf, STEP_HISTORY } from '../exchange/steps/step-history.js';
 import { FieldList } from '../exchange/message/fields.js';
 import { IdentityFields } from '../exchange/message/identity-fields.js';
 import type { CompiledControl } from './compiled-control.js';
@@ -106,7 +106,7 @@ export function identityRemoval(
       const isVerified = caller?.identity.some((text, index) => index % 2 === 0 && isSameName(text, name));
       if (isVerified === true) continue;
       // After a reroute, drop the client's value that was saved for the previous rule's authenticator.
-      if (!claimed.includes(name)) exchange.history?.claims?.remove(name);
+      if (!claimed.includes(name)) STEP_HISTORY.get(exchange)?.claims?.remove(name);
       else
         for (const value of request.fields.getAll(name))
           (historyOf(exchange).claims ??= new FieldList()).add(name, value);

@@ -4,6 +4,7 @@ import { Credentials, type CredentialSource } from '../exchange/authentication/c
 import { CONTINUE } from '../exchange/steps/step-outcome.js';
 import type { PipelineExchange, RequestStep, RuleEntry } from '../exchange/exchange.js';
 import type { ControlSlot, ControlSlots } from './control-slot.js';
+import { HAS_PROXY_PASS } from '../exchange/steps/step-slots.js';
 
 interface RuleTrust {
   /** The owner of each control, by key. The default is the route. */
@@ -64,7 +65,10 @@ export function keepingUrlOf(trusted: readonly ControlSlot[], step: RequestStep)
   if (trusted.length === 0) return step;
   return {
     run: (exchange) => {
-      if (exchange.hasProxyPass !== true || !trusted.some(({ control }) => control?.ownsBackend?.(exchange)))
+      if (
+        HAS_PROXY_PASS.get(exchange) !== true ||
+        !trusted.some(({ control }) => control?.ownsBackend?.(exchange))
+      )
         return step.run(exchange);
       const { path } = exchange.request;
       const outcome = step.run(exchange);

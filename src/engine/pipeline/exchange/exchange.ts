@@ -19,14 +19,13 @@ import type { CpuAccount } from '../../../shared/util/cpu-meter.js';
 import type { FileSpan, WriteOutcome } from '../../transport/transport.js';
 import type { BackendCheck } from './backend/backend-checks.js';
 import type { RuleFailover } from './backend/failover-order.js';
-import type { BackendQuota } from './backend/backend-quota.js';
 import type { BodyChunk } from './body/body-chunk.js';
 import type { ResponsePace } from './body/byte-allowance.js';
 import type { Caller } from './authentication/caller.js';
 import type { Credentials } from './authentication/credentials.js';
 import type { CacheDirectives, CacheOwner } from './caching/cache-directives.js';
 import type { DownstreamStream } from './downstream/downstream.js';
-import type { FilterEffects, RuleGuards } from './steps/filter-effects.js';
+import type { RuleGuards } from './steps/filter-effects.js';
 import type { PathCaptures } from './route/path-captures.js';
 import type { NO_ROUTE } from './route/route-status.js';
 import type { BackendInfo, RuleInfo } from './route/rule-info.js';
@@ -36,16 +35,15 @@ import type { ExchangeRecord, ReceivedRequest } from './exchange-record.js';
 import type { Fields } from './message/fields.js';
 import type { RequestHead, ResponseHead, SharedResponseHead } from './message/heads.js';
 import type { TraceContext } from './message/trace-context.js';
-import type { ErrorPages } from './gateway-responses/error-pages.js';
 import type { QueuedMirror } from './mirror-queue.js';
-import type { ChargedRequest, RateRefusal } from './steps/rate-charges.js';
-import type { StepHistory } from './steps/step-history.js';
+import type { RateRefusal } from './steps/rate-charges.js';
+import type { SlotOwner } from './slot.js';
 
 /**
  * The part of an exchange that every step may use: the received and the outgoing request, settings for later
  * stages, and the methods that respond. It has no methods to forward the request or to stream a response.
  */
-export interface StepExchange extends ReceivedRequest, CpuAccount, ChargedRequest {
+export interface StepExchange extends ReceivedRequest, CpuAccount, SlotOwner {
   /** The outgoing request. Steps change it in place, and must not keep a copy to send later. */
   readonly request: RequestHead;
   readonly route: RouteEntry | undefined;
@@ -60,22 +58,11 @@ export interface StepExchange extends ReceivedRequest, CpuAccount, ChargedReques
   readonly caller: Caller | undefined;
   readonly credentials: Credentials | undefined;
   readonly endpoint: ExchangeRecord['endpoint'];
-  history?: StepHistory | undefined;
 
   /** See `ExchangeRecord.wouldDeny`. Only `DenialRecorder` sets it. */
   wouldDeny?: string[] | undefined;
   /** Per-request cache settings from filters and from the cache directives of snippets. */
   cacheDirectives?: CacheDirectives | undefined;
-  /**
-   * A rewritten `Host` that depends only on the configuration and the URL. Any other rewritten `Host` becomes
-   * part of the cache key.
-   */
-  urlDerivedAuthority?: string | undefined;
-  /**
-   * An nginx snippet has selected a location with `proxy_pass`. The rule's path rewrites are then skipped,
-   * because they are meant for the rule's own backends.
-   */
-  hasProxyPass?: boolean;
 
   /**
    * Sends a response that the gateway generates, through the rule's response steps. With `isError`, the steps
@@ -93,12 +80,6 @@ export interface StepExchange extends ReceivedRequest, CpuAccount, ChargedReques
 
 /** The part of an exchange for steps that limit or inspect requests. */
 export interface LimitExchange extends StepExchange {
-  /** The remaining quota of the request's rate limits, as the value of `RateLimit`. */
-  rateLimit: string;
-  /** The first of several limits has already added `rateLimit` to the response. */
-  hasRateLimitHeader: boolean;
-  /** The rate limits that count the request only if it causes a backend request. */
-  quota?: BackendQuota | undefined;
   /** The status sent to the client, or 0. */
   readonly status: number;
   /**
@@ -150,11 +131,6 @@ export interface AuthExchange extends StepExchange {
   /** Set by the step that authenticates the request. */
   caller: Caller | undefined;
   /**
-   * Session `Set-Cookie` values for the response, keyed by the step that issued them. See
-   * `addSessionCookies`.
-   */
-  sessionCookies: Map<object, readonly string[]> | undefined;
-  /**
    * Removes a secret from `originalPath`, which logs, cache keys and external services use. Nothing else may
    * change the received request.
    */
@@ -176,10 +152,6 @@ export interface AuthExchange extends StepExchange {
 
 /** The part of an exchange that TricksterFilters may use. */
 export interface FilterExchange extends StepExchange {
-  /** The access controls among the listener's filters, once the request has passed them. */
-  readonly listenerGuards?: RuleGuards | undefined;
-  /** What TricksterFilters have decided for the later stages, such as the backend and caching. */
-  filterEffects: FilterEffects<FilterExchange, BackendEntry> | undefined;
   /** Returns the rule that the modified request would match now, without rerouting the exchange. */
   matchingRule(): RuleEntry | undefined;
 }
@@ -190,8 +162,6 @@ export interface FilterExchange extends StepExchange {
  */
 export interface SnippetExchange extends AuthExchange {
   readonly cacheResult: string;
-  /** Set by a step of the rule to replace the rule's backends for this request, as `proxy_pass` does. */
-  otherBackend?: BackendEntry | undefined;
   /**
    * Lets a response step filter the response body, before compression. The gateway's own responses are not
    * filtered.
@@ -225,8 +195,6 @@ export interface PipelineExchange extends LimitExchange, MirrorExchange, FilterE
   trace: TraceContext | undefined;
   /** Only `assignRequestId` sets it. */
   requestId?: string | undefined;
-  /** The custom error pages. They are set before any step can reject the request. */
-  errorPages: ErrorPages | undefined;
 }
 
 /** The exchange as the caches see it: it adds control of the backend fetch, and streamed responses. */
@@ -235,15 +203,8 @@ export interface Exchange extends PipelineExchange, Omit<ExchangeRecord, keyof P
   readonly isHeldUp: boolean;
   /** The cache status for the log, such as `hit`. The cache sets it. */
   cacheResult: string;
-  /**
-   * The hash of a time-series range query whose response is merged from several fetches, so that they all go
-   * to one endpoint.
-   */
-  queryHash?: number | undefined;
   /** The observer through which the cache copies the backend's response, before the client gets it. */
   tap: ResponseTap | undefined;
-  /** This callback is set only while `advise` samples traffic. It runs before the tap, and gets `head` with the first chunk. */
-  observeResponse?: ((chunk: BodyChunk, head?: ResponseHead) => void) | undefined;
 
   /** Sends the request to the backend. The cache calls it for a request that it had taken over (`TAKEN`). */
   forward(): void;

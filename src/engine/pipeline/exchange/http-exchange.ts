@@ -1,5 +1,5 @@
 import type { GrpcOutcome } from './gateway-responses/grpc-response.js';
-import type { Unavailable } from './backend/upstream.js';
+import { type Unavailable, QUERY_HASH } from './backend/upstream.js';
 import { type Failure, failureOf, type FailureOptions } from './gateway-responses/failure.js';
 import type { CauseId, RefusalId } from '../../../shared/causes/causes.js';
 import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
@@ -7,7 +7,7 @@ import { TUNNELS_ACTIVE } from '../../../shared/telemetry/engine-counters.js';
 import { FAILED, type FileSpan, PENDING, WRITTEN, type WriteOutcome } from '../../transport/transport.js';
 import { addressOf } from './attempts/endpoint-names.js';
 import type { BackendCheck, BackendChecks } from './backend/backend-checks.js';
-import type { BackendQuota } from './backend/backend-quota.js';
+import { type BackendQuota, BACKEND_QUOTA } from './backend/backend-quota.js';
 import { BodyChunk } from './body/body-chunk.js';
 import type { ResponsePace } from './body/byte-allowance.js';
 import { DetachedStream } from './body/detached-stream.js';
@@ -46,12 +46,18 @@ import { ClientResponse, UNTIL_DRAINED } from './downstream/client-response.js';
 import { ExchangeClock } from './exchange-clock.js';
 import type { ExchangeState, FailoverState } from './exchange-state.js';
 import { buffersRequest, fetchAfterBody } from './backend/request-buffering.js';
-import { keepCharges, type RateCharge, type RateRefusal, refundCharges } from './steps/rate-charges.js';
+import {
+  keepCharges,
+  RATE_LIMIT_HEADER,
+  type RateRefusal,
+  refundCharges,
+  RATE_CHARGES,
+} from './steps/rate-charges.js';
 import { RequestStages } from './steps/request-stages.js';
-import type { ErrorPages } from './gateway-responses/error-pages.js';
 import { Tunnel } from './tunnel.js';
-import type { StepHistory } from './steps/step-history.js';
 import { forwardedTrailers } from './message/request-trailers.js';
+import type { SlotEntry } from './slot.js';
+import { FILTER_EFFECTS } from './steps/step-slots.js';
 
 /**
  * The implementation of {@link Exchange}. It holds the log record, receives the request body and ends the
@@ -80,25 +86,16 @@ export class HttpExchange implements ExchangeState, InboundExchange {
   responseHeadAt = 0;
   endedAt = 0;
   cacheResult = '';
-  queryHash: number | undefined = undefined;
   cacheDirectives: CacheDirectives | undefined = undefined;
-  urlDerivedAuthority: string | undefined = undefined;
-  filterEffects: Exchange['filterEffects'] = undefined;
   cdnLoop = '';
-  rateLimit = '';
-  hasRateLimitHeader = false;
-  quota: BackendQuota | undefined = undefined;
   wouldDeny: string[] | undefined = undefined;
-  charges: RateCharge | undefined = undefined;
-  errorPages: ErrorPages | undefined = undefined;
   trace: TraceContext | undefined = undefined;
   requestId: string | undefined = undefined;
   responseHeaders: ExchangeState['responseHeaders'] = undefined;
   caller: Caller | undefined = undefined;
   credentials: Credentials | undefined = undefined;
-  history: StepHistory | undefined = undefined;
-  sessionCookies: Map<object, readonly string[]> | undefined = undefined;
   checks: BackendChecks | undefined = undefined;
+  slots: SlotEntry | undefined = undefined;
   cpuMs = 0;
   termination: Termination = 'complete';
   cause: CauseId | undefined = undefined;
@@ -108,12 +105,8 @@ export class HttpExchange implements ExchangeState, InboundExchange {
   closed = false;
   recorded = false;
   tap: ResponseTap | undefined = undefined;
-  observeResponse: Exchange['observeResponse'] = undefined;
   preferred: string | undefined = undefined;
   failover: FailoverState | undefined = undefined;
-  otherBackend: BackendEntry | undefined = undefined;
-  hasProxyPass = false;
-  listenerGuards: RuleEntry['guards'] = undefined;
 
   readonly services: ExchangeServices;
   stream: DownstreamStream;
@@ -171,8 +164,8 @@ export class HttpExchange implements ExchangeState, InboundExchange {
     this.recorded = true;
     this.#offerCancellation();
     this.checks = like.checks;
-    if (tap.isOutsideQuota !== true) this.quota = like.quota;
-    if (this.quota && this.#refusesOverQuota(this.quota)) return;
+    const quota = tap.isOutsideQuota === true ? undefined : BACKEND_QUOTA.set(this, BACKEND_QUOTA.get(like));
+    if (quota && this.#refusesOverQuota(quota)) return;
     // If the original exchange has ended, its request head may have been reused. Check this fetch's own
     // request then.
     const client = like instanceof HttpExchange && !like.closed ? like : this;
@@ -188,11 +181,11 @@ export class HttpExchange implements ExchangeState, InboundExchange {
     this.routedPath = like.routedPath;
     this.rule = like.rule;
     this.backend = like.backend;
-    this.queryHash = like.queryHash;
-    if (like.queryHash !== undefined && like instanceof HttpExchange) this.preferred = like.preferred;
-    this.filterEffects = like.filterEffects;
+    const queryHash = QUERY_HASH.set(this, QUERY_HASH.get(like));
+    if (queryHash !== undefined && like instanceof HttpExchange) this.preferred = like.preferred;
+    FILTER_EFFECTS.set(this, FILTER_EFFECTS.get(like));
     // Filters use the authenticated caller to decide whether a response is private.
-    if (like.filterEffects) this.caller = like.caller;
+    if (FILTER_EFFECTS.get(like)) this.caller = like.caller;
   }
 
   // — routing and steps —
@@ -222,7 +215,7 @@ export class HttpExchange implements ExchangeState, InboundExchange {
   }
 
   refundCharges(refusal: RateRefusal, detectingPolicy?: string): void {
-    if (!this.charges || this.closed) return;
+    if (!RATE_CHARGES.get(this) || this.closed) return;
     if (!this.response.needsWorkFor(refusal)) refundCharges(this, detectingPolicy);
     else if (detectingPolicy === undefined) keepCharges(this);
   }
@@ -289,7 +282,8 @@ export class HttpExchange implements ExchangeState, InboundExchange {
 
   forward(): void {
     if (this.closed || this.response.responded || this.#postpones()) return;
-    if (this.quota && this.#refusesOverQuota(this.quota)) return;
+    const quota = BACKEND_QUOTA.get(this);
+    if (quota && this.#refusesOverQuota(quota)) return;
     if (this.checks && this.#forwardAfterChecks(this)) return;
     if (this.request.contentLength !== 0 && buffersRequest(this)) fetchAfterBody(this, this.#stages);
     else this.fetch.begin();
@@ -475,10 +469,7 @@ export class HttpExchange implements ExchangeState, InboundExchange {
     const { shed } = this;
     // A rate-limit error has its own headers. Drop the `RateLimit` values of the other limits that the
     // request passed.
-    if (failure.cause === 'rate-limited') {
-      this.rateLimit = '';
-      this.hasRateLimitHeader = false;
-    }
+    if (failure.cause === 'rate-limited') RATE_LIMIT_HEADER.set(this, undefined);
     // If the queue rejected the fetch, send its 503 and headers, which tell the client when to retry. The
     // cache would otherwise report a failed revalidation as 504.
     this.response.refuse(shed ? failureOf(shed.cause, shed.reason, { fields: shed.shedFields }) : failure);

@@ -11,7 +11,9 @@ import type { HttpRoute, RetryBudgetPolicy } from '../../../shared/ir/http.js';
 const CELLS = 16;
 const PART_BYTES = CELLS * Int32Array.BYTES_PER_ELEMENT;
 
-const joined = new WeakMap<object, Int32Array>();
+type CountingPart = HttpFilter | RetryBudgetPolicy;
+
+const joined = new WeakMap<CountingPart, Int32Array>();
 
 /** Allocates the shared memory for a route's mirror counters. Returns undefined if the route needs none. */
 export function memoryOfCounts(route: HttpRoute): SharedArrayBuffer | undefined {
@@ -44,14 +46,14 @@ export function joinBudget(budget: RetryBudgetPolicy, memory: SharedArrayBuffer)
  * Returns the counters of a mirror filter or retry budget. They are local to this thread if no shared memory
  * was attached.
  */
-export function countsOf(part: object): Int32Array {
+export function countsOf(part: CountingPart): Int32Array {
   return joined.get(part) ?? new Int32Array(CELLS);
 }
 
 /**
  * Returns the mirror filters that copy only a fraction of the requests, in the same order in every thread.
  */
-function countingParts({ rules }: HttpRoute): readonly object[] {
+function countingParts({ rules }: HttpRoute): readonly HttpFilter[] {
   return rules.flatMap(({ filters, backends }) => [
     ...filters.filter(isShare),
     ...backends.flatMap((backend) => backend.filters.filter(isShare)),

@@ -29,6 +29,7 @@ import { Mirror, type MirrorSender } from './mirror.js';
 import { compileOrigins, type OriginTest } from './origin-pattern.js';
 import { compilePathModifier, fragmentOf, type PathRewrite } from './path-modifier.js';
 import { responseChangesOf } from './policy-response-headers.js';
+import { HAS_PROXY_PASS } from '../exchange/steps/step-slots.js';
 
 export interface CompiledFilters {
   readonly requestSteps: readonly RequestStep[];
@@ -176,7 +177,7 @@ export function compileUrlRewrite({ hostname, path }: UrlRewrite): RequestStep {
     run: (exchange) => {
       const { request, route } = exchange;
       if (hostname !== undefined) setUrlDerivedAuthority(exchange, hostname);
-      if (rewrite && exchange.hasProxyPass !== true)
+      if (rewrite && HAS_PROXY_PASS.get(exchange) !== true)
         request.path = rewrite(request.path, request.queryStart, route?.matchedPrefix);
       return CONTINUE;
     },

@@ -35,6 +35,9 @@ import {
 } from './response-privacy.js';
 import type { MessageHost } from './sandbox.js';
 import { canonicalName } from '../../../shared/formats/http/header-names.js';
+import type { FilterEffects } from '../../pipeline/exchange/steps/filter-effects.js';
+import { FILTER_EFFECTS, LISTENER_GUARDS } from '../../pipeline/exchange/steps/step-slots.js';
+import { STEP_HISTORY } from '../../pipeline/exchange/steps/step-history.js';
 
 /** What a call may add in headers and tags. Each counts 32 bytes more than its text, as in HTTP/2. */
 const MAX_ADDED_BYTES = 16_384;
@@ -57,10 +60,9 @@ const FORWARDING = /^(x-original-|(via|cdn-loop)$)/;
 /** The parts of an exchange that a filter works on. */
 export type FilterSubject = Pick<
   FilterExchange,
-  'request' | 'originalPath' | 'caller' | 'cacheDirectives' | 'filterEffects' | 'listenerGuards' | 'cpuMs'
+  'request' | 'originalPath' | 'caller' | 'cacheDirectives' | 'slots' | 'cpuMs'
 > & {
   readonly context?: Pick<FilterExchange['context'], 'settings'>;
-  readonly history?: FilterExchange['history'];
   readonly client: Pick<FilterExchange['client'], 'address' | 'scheme' | 'authority'>;
   readonly rule:
     | (Pick<NonNullable<FilterExchange['rule']>, 'guards'> & {
@@ -75,14 +77,17 @@ export interface FilterResponse {
   readonly fields: Fields;
 }
 
-export function effectsOf(subject: FilterSubject): NonNullable<FilterExchange['filterEffects']> {
-  return (subject.filterEffects ??= {
-    backend: undefined,
-    cache: directivesOf(subject),
-    hadAuthorization: false,
-    backendHooks: [],
-    states: undefined,
-  });
+export function effectsOf(subject: FilterSubject): FilterEffects<FilterExchange, BackendEntry> {
+  return (
+    FILTER_EFFECTS.get(subject) ??
+    FILTER_EFFECTS.set(subject, {
+      backend: undefined,
+      cache: directivesOf(subject),
+      hadAuthorization: false,
+      backendHooks: [],
+      states: undefined,
+    })
+  );
 }
 
 export function addToCacheKey(subject: FilterSubject, part: string): void {
@@ -96,7 +101,8 @@ const requesterRulesOf = perObject(({ policy, constantHeaders, sessionNames }: B
 
 /** Cookies count only for a response that is about to be stored. On delivery, a filter may give browsers any lifetime. */
 export function audienceOf(subject: FilterSubject, hook?: FilterHook): Audience {
-  const { request, caller, backend, filterEffects } = subject;
+  const { request, caller, backend } = subject;
+  const filterEffects = FILTER_EFFECTS.get(subject);
   const rules = backend && requesterRulesOf(backend).rules;
   const isUser = isIdentified(subject) || filterEffects?.hadAuthorization === true;
   return {
@@ -198,7 +204,7 @@ export class FilterCall implements MessageHost {
 
   /** The state is kept outside the interpreter, which other requests use, and which may be unloaded between two calls. */
   #state(operation: number, name: string, json: string): string | undefined {
-    const known = this.#subject.filterEffects?.states?.get(this.filter);
+    const known = FILTER_EFFECTS.get(this.#subject)?.states?.get(this.filter);
     if (operation === OPERATION.getState) return known?.get(name);
     const state = known ?? new Map<string, string>();
     let bytes = name.length + json.length + FIELD_OVERHEAD;
@@ -241,13 +247,13 @@ export class FilterCall implements MessageHost {
     const { caller } = this.#subject;
     const text = what === 'user' ? caller?.user : caller?.claim?.(Buffer.from(name, 'latin1').toString());
     if (caller?.principal !== undefined && text !== undefined) return toFieldValue(text);
-    const watcher = this.#subject.history?.watcher;
+    const watcher = STEP_HISTORY.get(this.#subject)?.watcher;
     if (watcher && caller?.principal === undefined) watcher.missesUser = true;
     return undefined;
   }
 
   #readLater(what: string): string | undefined {
-    const { rule, backend = this.#subject.filterEffects?.backend } = this.#subject;
+    const { rule, backend = FILTER_EFFECTS.get(this.#subject)?.backend } = this.#subject;
     if (what === 'backend') return backend && nameOfBackend(backend);
     if (what === 'backends')
       return JSON.stringify(rule?.backends.entries.flatMap((entry) => nameOfBackend(entry) ?? []) ?? []);
@@ -281,7 +287,8 @@ export class FilterCall implements MessageHost {
   }
 
   #listHeaders(): string {
-    const { request, history, caller } = this.#subject;
+    const { request, caller } = this.#subject;
+    const history = STEP_HISTORY.get(this.#subject);
     if (!history?.watcher) return listOf(request.fields);
     const isIdentity = (name: string): boolean => isVerifiedHeader(caller, name);
     history.watcher.noteAll(request.fields, isIdentity);
@@ -289,14 +296,16 @@ export class FilterCall implements MessageHost {
   }
 
   #readHeader(name: string): string | undefined {
-    const { request, history } = this.#subject;
+    const { request } = this.#subject;
+    const history = STEP_HISTORY.get(this.#subject);
     history?.watcher?.note(request.fields, name);
     guardHeader(request.fields, name);
     return valueOf(request.fields, name);
   }
 
   #identityProblem(name: string): string | undefined {
-    const { rule, caller, listenerGuards, context } = this.#subject;
+    const { rule, caller, context } = this.#subject;
+    const listenerGuards = LISTENER_GUARDS.get(this.#subject);
     const canonical = canonicalName(name);
     const isSetByGateway =
       isForged(canonical, false) ||

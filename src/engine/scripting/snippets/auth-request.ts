@@ -40,6 +40,7 @@ import { fieldsForService } from '../../pipeline/exchange/authentication/credent
 import { PROXY_AUTHORIZATION } from '../../base/http/known-fields.js';
 import { copyHeaders } from '../../pipeline/exchange/steps/request-edits.js';
 import { correctDescription } from '../../pipeline/exchange/authentication/request-description.js';
+import { SESSION_COOKIES } from '../../pipeline/exchange/steps/response-steps.js';
 
 export class SnippetAuthenticator implements Authenticator {
   readonly identityFields: IdentityFields;
@@ -82,7 +83,8 @@ export class SnippetAuthenticator implements Authenticator {
       return denial(503, `auth_request failed: ${'detail' in outcome ? outcome.detail : `status ${status}`}`);
     exportVariables(outcome, settings, state);
     // `add_header` may pass on a cookie of the service, so the response leaves as private.
-    if (outcome.fields.has('set-cookie')) exchange.sessionCookies ??= new Map();
+    if (outcome.fields.has('set-cookie') && !SESSION_COOKIES.get(exchange))
+      SESSION_COOKIES.set(exchange, new Map());
     if (status === 401 || status === 403) return this.#denial(outcome, selection);
     if (status >= 300)
       return misconfigured(

@@ -7,6 +7,7 @@ import { toHeaderText } from './uri-text.js';
 import { guardTrailers, removeEverySpelling } from '../../pipeline/exchange/message/field-spellings.js';
 import { isNotChecksum } from '../../pipeline/exchange/message/request-trailers.js';
 import { FRAMING_NAMES, isAlias, isSameName } from '../../../shared/formats/http/header-names.js';
+import { URL_DERIVED_AUTHORITY } from '../../pipeline/exchange/sent-authority.js';
 
 const HOST_VARIABLES = ['host', 'http_host', 'server_name'];
 const RULE_VARIABLES = ['namespace', 'service_name', 'service_port'];
@@ -72,7 +73,7 @@ export function noteUrlDerivedHost(edits: readonly HeaderEdit[], state: SnippetS
       ? state.authority === exchange.originalAuthority
       : RULE_VARIABLES.includes(name) && !state.variables.has(name);
   if (value?.every((part) => typeof part === 'string' || isDerived(part.variable)) === true)
-    exchange.urlDerivedAuthority = state.expand(value);
+    URL_DERIVED_AUTHORITY.set(exchange, state.expand(value));
 }
 
 export function setAuthority(request: RequestHead, authority: string): void {

@@ -11,6 +11,7 @@ import { type RequestTarget, type Selection, SnippetRun, type SnippetState } fro
 import type { NginxCalls } from '../../../shared/ir/snippet-controls.js';
 import { encodePath, decodeEscapes, isUnsafeRewrite, toTargetText, decodeUri } from './uri-text.js';
 import { findLocation } from './find-location.js';
+import { OTHER_BACKEND } from '../../pipeline/exchange/steps/step-slots.js';
 
 export class ProxyPassControl {
   readonly #control: NginxCalls<string>;
@@ -25,7 +26,7 @@ export class ProxyPassControl {
     const selection = SnippetRun.of(exchange).selected.get(this.#control.snippets);
     const pass = selection?.settings.proxyPass;
     // The Gateway's policy runs first, and the owner of a route must not take over its locations.
-    if (!pass || exchange.otherBackend) return CONTINUE;
+    if (!pass || OTHER_BACKEND.get(exchange)) return CONTINUE;
     const upstream = upstreamOf(pass, this.#control, this.#services);
     if (!upstream) {
       exchange.refuse('snippet-failed', `the backend ${pass.origin} of a snippet cannot be used`, {
@@ -35,14 +36,14 @@ export class ProxyPassControl {
       return RESPONDED;
     }
     const step = { run: () => failingClosed(exchange, () => address(pass, selection)) };
-    exchange.otherBackend = {
+    OTHER_BACKEND.set(exchange, {
       weight: 1,
       upstream,
       refusal: undefined,
       policy: undefined,
       requestSteps: [step],
       responseSteps: [],
-    };
+    });
     return CONTINUE;
   }
 }

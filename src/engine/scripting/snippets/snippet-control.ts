@@ -37,6 +37,8 @@ import { encodePath, isUnsafeRewrite, toHeaderText, toTargetText } from './uri-t
 import { CpuLimitExceeded } from '../../../shared/util/cpu-meter.js';
 import { directCache } from './snippet-caching.js';
 import type { NginxRewriteTarget, NginxSnippets } from '../../../shared/ir/snippet-controls.js';
+import { HAS_PROXY_PASS } from '../../pipeline/exchange/steps/step-slots.js';
+import { STEP_HISTORY } from '../../pipeline/exchange/steps/step-history.js';
 
 /** As in nginx. */
 const MAX_REROUTES = 10;
@@ -208,12 +210,12 @@ export class SnippetControl {
       return refuse(state, 'ip-denied', 'a snippet denies the client address');
     if (!isProxied && !settings.proxyPass)
       return refuse(state, 'snippet-denied', 'the location of a snippet has no backend', { status: 404 });
-    if (settings.proxyPass) exchange.hasProxyPass = true;
+    if (settings.proxyPass) HAS_PROXY_PASS.set(exchange, true);
     const { fields } = exchange.request;
     state.requestFields = fields;
     if (settings.inputHeaders) editHeaders(fields, settings.inputHeaders, state);
     // An authentication service must not get the client's value of a header that the snippet has cleared or replaced.
-    const claims = exchange.history?.claims;
+    const claims = STEP_HISTORY.get(exchange)?.claims;
     if (claims && settings.inputHeaders)
       editHeaders(
         claims,

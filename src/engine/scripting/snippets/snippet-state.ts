@@ -20,6 +20,8 @@ import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import { allowsAddress } from './address-rules.js';
 import { decodeUri } from './uri-text.js';
 import { readVariable, type VariableSources } from './variables.js';
+import { Slot } from '../../pipeline/exchange/slot.js';
+import { STEP_HISTORY } from '../../pipeline/exchange/steps/step-history.js';
 
 /** Longer values are an error, so that repeating `set $a $a$a` cannot exhaust memory. */
 const MAX_VALUE_BYTES = 128 * 1024;
@@ -61,9 +63,12 @@ export interface RequestTarget {
   readonly isRewritten: boolean;
 }
 
-const runs = new WeakMap<SnippetExchange, SnippetRun>();
-/** A compiled pattern lives as long as the part of the program that has it. */
-const searches = new WeakMap<object, Search>();
+const RUN = new Slot<SnippetRun>();
+
+/** The part of a program that has a pattern, such as a condition. The compiled pattern lives as long as that part. */
+type PatternOwner = object;
+
+const searches = new WeakMap<PatternOwner, Search>();
 
 /** What the snippets of one request have in common, whoever owns them. It survives a `rewrite` that leads to another rule. */
 export class SnippetRun {
@@ -84,10 +89,10 @@ export class SnippetRun {
   }
 
   static of(exchange: SnippetExchange): SnippetRun {
-    let run = runs.get(exchange);
+    let run = RUN.get(exchange);
     if (!run) {
       run = new SnippetRun(exchange);
-      runs.set(exchange, run);
+      RUN.set(exchange, run);
     }
     return run;
   }
@@ -103,7 +108,8 @@ export class SnippetRun {
     }
     state.readTarget();
     // An earlier snippet of the namespace has left its copy of the headers, which an Early step has edited since.
-    const { history, request } = this.exchange;
+    const { request } = this.exchange;
+    const history = STEP_HISTORY.get(this.exchange);
     if (history && history.earlyUndos !== state.earlyEdits) {
       if (history.earlyUndos.length > 0) state.requestFields = request.fields;
       state.earlyEdits = history.earlyUndos;
@@ -112,7 +118,7 @@ export class SnippetRun {
   }
 
   /** Finds a pattern anywhere in a text. `owner` keeps the compiled pattern. */
-  search(owner: object, pattern: string, text: string): PatternMatch | undefined {
+  search(owner: PatternOwner, pattern: string, text: string): PatternMatch | undefined {
     cpuMeter.charge(STEP_COST);
     let search = searches.get(owner);
     if (!search) {
@@ -208,7 +214,7 @@ export class SnippetState implements VariableSources {
   }
 
   /** Searches a text and makes the groups of a match available as variables. `owner` keeps the compiled pattern. */
-  matches(owner: object, pattern: string, text: string): boolean {
+  matches(owner: PatternOwner, pattern: string, text: string): boolean {
     const match = this.run.search(owner, pattern, text);
     if (!match) return false;
     this.#groups = match.groups;

@@ -9,6 +9,8 @@ import {
 } from '../../cache/flights/flight-table.js';
 import { type CacheKey, cacheKeyOf } from '../../cache/stores/cache-key.js';
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
+import { Slot } from '../../pipeline/exchange/slot.js';
+import { BACKEND_QUOTA } from '../../pipeline/exchange/backend/backend-quota.js';
 
 export interface FetchServices {
   /** The table in which workers agree on which of them fetches. */
@@ -53,7 +55,7 @@ const MAX_RETRY_MS = 30_000;
 const DEMAND_CHECK_MS = 200;
 
 /** How many fetches of other requests have failed for each request. */
-const failures = new WeakMap<Exchange, number>();
+const FAILURES = new Slot<number>();
 
 /** How a request continues after another request's fetch has ended with an error: with one more shared fetch, or with its own. */
 export type Retry = 'collapsed' | 'alone';
@@ -205,7 +207,7 @@ export class CollapsedFetch<T> implements FetchDemand {
   #fetchAgain(): void {
     this.#timer = undefined;
     const follower = this.#followers.findLast(
-      ({ exchange }) => !exchange.closed && exchange.quota?.isExhausted !== true,
+      ({ exchange }) => !exchange.closed && BACKEND_QUOTA.get(exchange)?.isExhausted !== true,
     )?.exchange;
     if (!follower || this.#repeats >= this.#followers.length) return;
     // Repeats are numbered by the clock, so a worker that joins late does not wait for each one that has hung.
@@ -247,7 +249,7 @@ function retryOf<T>(
 ): Retry | undefined {
   if (!isFailure) return 'alone';
   if (nowMs - sinceMs >= MAX_RETRY_MS) return undefined;
-  const count = (failures.get(exchange) ?? 0) + 1;
-  failures.set(exchange, count);
+  const count = (FAILURES.get(exchange) ?? 0) + 1;
+  FAILURES.set(exchange, count);
   return count < MAX_FAILURES ? 'collapsed' : 'alone';
 }

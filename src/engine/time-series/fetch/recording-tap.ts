@@ -13,6 +13,7 @@ import type { ClientQuery } from '../query/client-query.js';
 import { type BackendResponse, decodeBody } from './backend-response.js';
 import type { FetchDemand, FetchServices } from './collapsed-fetch.js';
 import type { RecentRefusals } from './recent-refusals.js';
+import { BACKEND_QUOTA } from '../../pipeline/exchange/backend/backend-quota.js';
 
 /** How a request to the backend has ended. */
 export type Recorded =
@@ -240,7 +241,7 @@ export interface FailedFetch {
 }
 
 export function refuseAfter(exchange: Exchange, { status, shed }: FailedFetch, detail: string): void {
-  const refusal = exchange.quota?.refusal;
+  const refusal = BACKEND_QUOTA.get(exchange)?.refusal;
   if (refusal) exchange.refuse(refusal.cause, refusal.detail, refusal);
   else if (shed || status !== 503 || !exchange.failOver())
     exchange.refuse(shed?.cause ?? 'shared-fetch-failed', detail, { status, fields: shed?.shedFields });

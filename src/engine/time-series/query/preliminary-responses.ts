@@ -13,6 +13,7 @@ import {
 import type { PreliminaryQuery } from '../provider.js';
 import type { ClientQuery } from './client-query.js';
 import { subRequestHead } from './query-request.js';
+import { BACKEND_QUOTA } from '../../pipeline/exchange/backend/backend-quota.js';
 
 const LIFETIME_MS = 600_000;
 /** How long a failed query that accompanies a volatile one is not sent again. */
@@ -70,7 +71,7 @@ export class PreliminaryResponses {
     const isSuspended = queries.some(({ identity }) => this.#isSuspended(identity));
     const mustFetch = queries.some(({ identity }) => !this.#fetches.has(identity));
     // A refused fetch would count as a failed one, and suspend its query for every client.
-    if (isSuspended || (mustFetch && client.exchange.quota?.charge())) {
+    if (isSuspended || (mustFetch && BACKEND_QUOTA.get(client.exchange)?.charge())) {
       queueMicrotask(() => {
         done(undefined);
       });

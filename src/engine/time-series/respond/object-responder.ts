@@ -51,6 +51,7 @@ import type { ExpiringObjects } from '../store/expiring-objects.js';
 import { DEFAULT_VOLATILE_MS } from '../store/volatile-window.js';
 import { describingFields } from './describing-fields.js';
 import { sendChunks } from './send-response.js';
+import { BACKEND_QUOTA } from '../../pipeline/exchange/backend/backend-quota.js';
 
 interface RequestedObject extends ClientQuery {
   readonly seriesQuery: ObjectQuery;
@@ -154,7 +155,8 @@ export class ObjectResponder {
   #resume(requested: RequestedObject, isAlone: boolean, tier?: string): void {
     if (requested.exchange.closed || this.#respondStored(requested, tier)) return;
     const { exchange } = requested;
-    const cannotLead = !this.#fetches.has(this.#fetchKey(requested)) && exchange.quota?.isExhausted === true;
+    const cannotLead =
+      !this.#fetches.has(this.#fetchKey(requested)) && BACKEND_QUOTA.get(exchange)?.isExhausted === true;
     const verdict = cannotLead ? this.#prepare(requested, () => undefined) : this.#fetch(requested, isAlone);
     if (verdict === FETCH) exchange.forward();
   }

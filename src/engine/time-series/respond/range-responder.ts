@@ -47,6 +47,7 @@ import { type RangeOutcome, type RangeReport, RangeResponse, type RangeServices 
 import { addRangeResult, addRelayedResult, statusOf } from './range-result.js';
 import { sendBody, sendChunks, type SentBody } from './send-response.js';
 import { TurnBudget } from './turn-budget.js';
+import { QUERY_HASH } from '../../pipeline/exchange/backend/upstream.js';
 
 /** The report for a response that was stored as a whole. */
 const HIT: RangeReport = { fetched: [], failed: [], held: 1, wasShared: false };
@@ -135,7 +136,7 @@ export class RangeResponder {
     const settledMs = settledBefore(query, policy, requestedAtMs);
     const identity = (known.identity ??= identityOf(client, query.key));
     // The text of a query can contain its window, which the key leaves out.
-    client.exchange.queryHash = hashText(query.key);
+    QUERY_HASH.set(client.exchange, hashText(query.key));
     const isDrawn = this.#services.selfCheck.draws({
       plan: client.plan,
       seriesQuery: query,

@@ -13,6 +13,7 @@ import type { OldestFetch } from '../store/stale-entry.js';
 import type { StoredSeries } from '../store/stored-series.js';
 import type { FailedFetch } from '../fetch/recording-tap.js';
 import type { TurnBudget } from './turn-budget.js';
+import { BACKEND_QUOTA } from '../../pipeline/exchange/backend/backend-quota.js';
 
 /**
  * The maximum number of fetches for one response. Beyond it, gaps are merged and the steps between them are
@@ -252,7 +253,7 @@ export class RangeResponse {
 
   /** All waiting requests check again now, and one of them fetches for the others. */
   #replaceLost(range: StepRange): void {
-    const { quota } = this.#requested.exchange;
+    const quota = BACKEND_QUOTA.get(this.#requested.exchange);
     if (this.#fetched.includes(range)) this.#lostFetches += 1;
     if (quota?.refusal || this.#lostFetches > MAX_LOST_FETCHES) this.#end({ type: 'failed', status: 502 });
     // Requests over their quota would wait for each other, and be refused one at a time.

@@ -6,7 +6,10 @@ import type { OpenSsl } from './library.js';
 import { ParsedKeyPair } from './pem.js';
 import { HandshakeSettings } from './handshake-settings.js';
 
-const settingsByGroup = new WeakMap<object, WeakCache<HandshakeSettings>>();
+const settingsByGroup = new WeakMap<
+  NonNullable<ServerContextOptions['group']>,
+  WeakCache<HandshakeSettings>
+>();
 
 /**
  * The TLS side of one server. An `SSL_CTX` takes more memory and time than a certificate, so servers with equal parameters

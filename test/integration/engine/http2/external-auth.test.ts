@@ -14,6 +14,7 @@ import { decodeCheck, encodeVerdict, headerOf, type SeenCheck } from '../../../s
 import { FakeExchange, fieldsOf } from '../../../support/engine/fake-exchange.js';
 import { Http2Bench } from '../../../support/engine/http2-bench.js';
 import { until } from '../../../support/until.js';
+import { SESSION_COOKIES } from '../../../../src/engine/pipeline/exchange/steps/response-steps.js';
 
 const compileExternalAuth = (...given: Parameters<typeof authorizationService>) =>
   new ExternalAuthorization(given[0], authorizationService(...given));
@@ -204,7 +205,7 @@ describe('external authorization over gRPC', () => {
     responseSteps[0]?.run(exchange, head);
     expect(head.fields.getAll('set-cookie')).to.deep.equal(['own=1']);
     // The exchange adds session cookies after all response steps.
-    expect([...(exchange.sessionCookies?.values() ?? [])]).to.deep.equal([['a=1', 'b=2']]);
+    expect([...(SESSION_COOKIES.get(exchange)?.values() ?? [])]).to.deep.equal([['a=1', 'b=2']]);
     const other = new PlainResponseHead(200);
     responseSteps[0]?.run(new FakeExchange(), other);
     expect(fieldsOf(other.fields), 'another request').to.deep.equal({});

@@ -7,6 +7,11 @@ import { PublishedCounts } from '../../../../src/controls/rate-limit/published-c
 import { PlainResponseHead } from '../../../../src/engine/pipeline/exchange/message/heads.js';
 import { FakeExchange } from '../../../support/engine/fake-exchange.js';
 import { sendThrough, TestLimiter } from '../../../support/engine/test-limiter.js';
+import {
+  RATE_CHARGES,
+  RATE_LIMIT_HEADER,
+} from '../../../../src/engine/pipeline/exchange/steps/rate-charges.js';
+import { BACKEND_QUOTA } from '../../../../src/engine/pipeline/exchange/backend/backend-quota.js';
 
 describe('RateGuard', () => {
   let now = 0;
@@ -34,8 +39,12 @@ describe('RateGuard', () => {
   });
 
   it('sets no backend quota without a limit', () => {
-    expect(guarded({ requests: 1, countsBackend: true }).sendRequest()).to.have.property('quota');
-    expect(guarded({ requests: 0, countsBackend: true }).sendRequest()).not.to.have.property('quota');
+    expect(BACKEND_QUOTA.get(guarded({ requests: 1, countsBackend: true }).sendRequest())).to.not.equal(
+      undefined,
+    );
+    expect(BACKEND_QUOTA.get(guarded({ requests: 0, countsBackend: true }).sendRequest())).to.equal(
+      undefined,
+    );
   });
 
   it('has no two full windows side by side', () => {
@@ -93,7 +102,7 @@ describe('RateGuard', () => {
     });
     expect(times(3, () => passes('192.0.2.3'))).to.equal(3);
     expect(times(3, () => passes('2001:db8::1'))).to.equal(3);
-    expect(sendRequest('192.0.2.3').rateLimit).to.equal('');
+    expect(RATE_LIMIT_HEADER.get(sendRequest('192.0.2.3'))).to.equal(undefined);
     expect(times(3, () => passes('192.0.2.4'))).to.equal(1);
   });
 
@@ -153,7 +162,7 @@ describe('RateGuard', () => {
 
     it('takes no refund from the next window', () => {
       const limiter = guarded({ requests: 5, windowMs: 60_000 });
-      const { charges } = limiter.sendRequest();
+      const charges = RATE_CHARGES.get(limiter.sendRequest());
       now += 60_000;
       limiter.passes();
       charges?.refund();
@@ -168,7 +177,7 @@ describe('RateGuard', () => {
         for (const { requests } of counts.take(now / 60_000, 10)) published += requests;
       };
       for (let i = 0; i < 20; i++) {
-        const { charges } = limiter.sendRequest();
+        const charges = RATE_CHARGES.get(limiter.sendRequest());
         publish();
         charges?.refund();
       }

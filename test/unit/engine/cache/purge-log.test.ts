@@ -5,6 +5,7 @@ import { PURGE_LOG_CELLS, PurgeLog } from '../../../../src/engine/cache/stores/p
 import { matchesPattern } from '../../../../src/engine/cache/stores/purge-pattern.js';
 import { matches, type Purge, scopeTag } from '../../../../src/engine/cache/stores/purge.js';
 import { CacheHarness } from '../../../support/engine/cache-harness.js';
+import { effectsOf } from '../../../../src/engine/scripting/sandbox/filter-call.js';
 
 const logOf = (ringBytes: number) =>
   new PurgeLog(new Cells(new Int32Array(PURGE_LOG_CELLS)), Buffer.alloc(ringBytes));
@@ -112,8 +113,11 @@ describe('a write', () => {
     expect(harness.send({ target: '/page' }).body).to.equal('old');
     harness.nowMs -= 60_000;
     const admit = harness.cache.admit.bind(harness.cache);
-    const filterEffects = { cache: { keyUrl: { target: '/page' } } };
-    harness.cache.admit = (exchange) => admit(Object.assign(exchange, { filterEffects }));
+
+    harness.cache.admit = (exchange) => {
+      Object.assign(effectsOf(exchange).cache, { keyUrl: { target: '/page' } });
+      return admit(exchange);
+    };
     harness.sendRequest({ method: 'PUT', target: '/page?x=1' });
     harness.cache.admit = admit;
     expect(harness.send({ target: '/page' }).ended).to.equal(false);

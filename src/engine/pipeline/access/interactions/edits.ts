@@ -15,7 +15,7 @@ import type { PipelineExchange, RequestStep } from '../../exchange/exchange.js';
 import type { Fields } from '../../exchange/message/fields.js';
 import type { OtherLimits } from '../compiled-control.js';
 import type { ControlSlot } from '../control-slot.js';
-import { EarlyReads, type Edit, historyOf } from '../../exchange/steps/step-history.js';
+import { EarlyReads, type Edit, historyOf, STEP_HISTORY } from '../../exchange/steps/step-history.js';
 
 export function alwaysContinue(run: (exchange: PipelineExchange) => void): RequestStep {
   return {
@@ -109,7 +109,8 @@ function revertHeaders(fields: Fields, { before, after }: Edit, isKept: (name: s
 export function withoutFilterEdits(limit: ControlSlot, others: OtherLimits | undefined): RequestStep {
   return {
     run: (exchange) => {
-      const { history, caller, rule } = exchange;
+      const { caller, rule } = exchange;
+      const history = STEP_HISTORY.get(exchange);
       if (!history || !limit.control?.admitBy) return limit.runLimit(exchange, others);
       const isIdentity = (name: string): boolean =>
         isVerifiedHeader(caller, name) || rule?.guards?.isIdentityHeader(name) === true;

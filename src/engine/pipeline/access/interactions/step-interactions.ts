@@ -31,6 +31,7 @@ import {
   withoutFilterEdits,
 } from './edits.js';
 import { concealing } from './concealing.js';
+import { STEP_HISTORY } from '../../exchange/steps/step-history.js';
 
 interface GuardedRule {
   readonly steps: readonly RuleStep[];
@@ -68,7 +69,9 @@ export class StepInteractions {
       .filter(({ role, isDetecting }) => role === 'limit' && isDetecting !== true)
       .map(({ key }) => this.#slotOf(key));
     if (limits.length === 0 || this.#rule.ofBackends.length === 0) return [];
-    const read = alwaysContinue(({ request, history }) => {
+    const read = alwaysContinue((exchange) => {
+      const { request } = exchange;
+      const history = STEP_HISTORY.get(exchange);
       for (const name of limits.flatMap(({ control }) => control?.keyHeaders ?? []))
         history?.watcher?.note(request.fields, name);
     });

@@ -6,6 +6,7 @@ import type { UpstreamEndpoint } from '../../../../shared/ir/upstream.js';
 import { type EndpointConnector, isUnavailable, type Unavailable } from '../backend/upstream.js';
 import type { BackendEntry, Exchange, RuleEntry } from '../exchange.js';
 import { addressOf, isSameEndpoint } from './endpoint-names.js';
+import { FILTER_EFFECTS, OTHER_BACKEND } from '../steps/step-slots.js';
 
 /** The maximum number of attempts on other versions, including attempts that get no response. */
 const MAX_ATTEMPTS = 3;
@@ -100,7 +101,9 @@ export class VersionSearch {
   }
 
   #siblings(): readonly BackendEntry[] {
-    const { rule, otherBackend, filterEffects } = this.#exchange;
+    const { rule } = this.#exchange;
+    const otherBackend = OTHER_BACKEND.get(this.#exchange);
+    const filterEffects = FILTER_EFFECTS.get(this.#exchange);
     return !rule || otherBackend || filterEffects?.backend ? [] : siblingsOf(rule, this.backend);
   }
 

@@ -1,6 +1,6 @@
 import { messageOf } from '../../../../shared/util/errors.js';
 import { joinCallers } from './caller.js';
-import type { AuthExchange, StepExchange, PipelineExchange } from '../exchange.js';
+import type { AuthExchange, StepExchange } from '../exchange.js';
 import { FieldList, type Fields } from '../message/fields.js';
 import { isGrpc } from '../gateway-responses/grpc-response.js';
 import { type ResponseHead, PlainResponseHead } from '../message/heads.js';
@@ -11,6 +11,8 @@ import type { CredentialSource } from './credentials.js';
 import { keepCharges } from '../steps/rate-charges.js';
 import { addSessionCookies } from '../steps/response-steps.js';
 import { CpuLimitExceeded } from '../../../../shared/util/cpu-meter.js';
+import { Slot } from '../slot.js';
+import { ERROR_PAGES } from '../gateway-responses/error-pages.js';
 
 /** Allows a request if its authenticator does, and passes the caller's identity to the backend. */
 export class AuthenticationGuard {
@@ -18,7 +20,7 @@ export class AuthenticationGuard {
   readonly credentials: CredentialSource | undefined;
   readonly #authenticator: Authenticator;
   readonly #isObserver: boolean;
-  readonly #responseEdits = new WeakMap<AuthExchange, (fields: Fields) => void>();
+  readonly #responseEdits = new Slot<(fields: Fields) => void>();
 
   /** With `isObserver`, the guard identifies the caller but denies no request. */
   constructor(authenticator: Authenticator, isObserver = false) {
@@ -113,27 +115,28 @@ function refuse(exchange: AuthExchange, denial: Denial): void {
 }
 
 /** In ingress-nginx, `custom-http-errors` also replaces the denial of an authentication service. */
-function hasCustomError(
-  { rule, errorPages }: AuthExchange & Partial<Pick<PipelineExchange, 'errorPages'>>,
-  status: number,
-): boolean {
-  return status >= 400 && rule?.followsNginx === true && errorPages?.hasService(status) === true;
+function hasCustomError(exchange: AuthExchange, status: number): boolean {
+  return (
+    status >= 400 &&
+    exchange.rule?.followsNginx === true &&
+    ERROR_PAGES.get(exchange)?.hasService(status) === true
+  );
 }
 
-const denied = new WeakSet<StepExchange>();
+const IS_DENIED = new Slot<true>();
 
 /**
  * Whether the response is a denial written by an authenticator or its service. It may carry a token, as a
  * logout redirect does.
  */
 export function isDenied(exchange: StepExchange): boolean {
-  return denied.has(exchange);
+  return IS_DENIED.get(exchange) === true;
 }
 
 /** Sends the service's response to a request that it denied. */
 function deny(exchange: AuthExchange, { cause, status }: Denial, given: FieldList, body: Buffer): void {
   const fields = given.toList();
-  denied.add(exchange);
+  IS_DENIED.set(exchange, true);
   addSessionCookies(exchange, given, fields.getAll('set-cookie'));
   fields.remove('set-cookie');
   fields.set('content-length', String(body.length));

@@ -42,6 +42,7 @@ import { followBackendEdit } from './follow-backend-edit.js';
 import type { AttemptRecord } from '../exchange-record.js';
 import type { RuleEntry } from '../exchange.js';
 import { forwardedTrailers } from '../message/request-trailers.js';
+import { FILTER_EFFECTS, RESPONSE_OBSERVER } from '../steps/step-slots.js';
 
 /**
  * A shorter `grpc-timeout` is treated like a client that leaves. Otherwise any client could get endpoints ejected by
@@ -489,7 +490,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     this.attempt?.responded(status, exchange.upstreamHeadAt);
     this.#forgetSent();
     if (this.#isRepeated(head, chunk.last)) return FAILED;
-    if (exchange.filterEffects && !this.#passesFilters(head, chunk.last)) return FAILED;
+    if (FILTER_EFFECTS.get(exchange) && !this.#passesFilters(head, chunk.last)) return FAILED;
     this.#queueEntry?.queue.recordResponse(this.#queueEntry, head);
     if (status === 101) {
       exchange.enterTunnel();
@@ -561,7 +562,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
 
   #relayHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
     const exchange = this.#exchange;
-    exchange.observeResponse?.(chunk, head);
+    RESPONSE_OBSERVER.get(exchange)?.(chunk, head);
     const isIntercepted = exchange.tap !== undefined && this.#intercepts(head, chunk);
     if (chunk.last) this.#endTap(undefined);
     if (isIntercepted) return exchange.tap?.isBehind === true ? PENDING : WRITTEN;
@@ -584,7 +585,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
   onUpstreamData(chunk: BodyChunk): WriteOutcome {
     const exchange = this.#exchange;
     if (exchange.closed) return FAILED;
-    exchange.observeResponse?.(chunk);
+    RESPONSE_OBSERVER.get(exchange)?.(chunk);
     if (this.#record) this.#record.bytes += chunk.length;
     if (chunk.length > 0) exchange.tap?.onData(chunk);
     if (chunk.last && !exchange.tunnel) {

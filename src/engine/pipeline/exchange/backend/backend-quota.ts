@@ -1,4 +1,5 @@
 import { type RateRefusal, withLongestWait } from '../steps/rate-charges.js';
+import { Slot } from '../slot.js';
 
 /**
  * A rate limit that counts only requests that reach a backend. Its key was computed when the limit's step
@@ -50,3 +51,6 @@ export class BackendQuota {
     else if (refusal && limit.refuses()) this.refusal = refusal;
   }
 }
+
+/** The rate limits that count the request only if it causes a backend request. */
+export const BACKEND_QUOTA = new Slot<BackendQuota>();

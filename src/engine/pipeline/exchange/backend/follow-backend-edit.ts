@@ -5,6 +5,7 @@ import type { UpstreamTarget } from './upstream.js';
 import type { RuleEntry } from '../exchange.js';
 import { PlainRequestHead, type RequestHead } from '../message/heads.js';
 import type { ExchangeState } from '../exchange-state.js';
+import { FILTER_EFFECTS, OTHER_BACKEND } from '../steps/step-slots.js';
 
 /**
  * Moves a request to its rule's current backend if a configuration change removed the original one while the
@@ -12,7 +13,9 @@ import type { ExchangeState } from '../exchange-state.js';
  * rule still has the same steps, so that it skips no check. Returns false if it could not move.
  */
 export function followBackendEdit(exchange: ExchangeState): boolean {
-  const { backend, otherBackend, filterEffects } = exchange;
+  const { backend } = exchange;
+  const otherBackend = OTHER_BACKEND.get(exchange);
+  const filterEffects = FILTER_EFFECTS.get(exchange);
   if (backend?.upstream?.isRemoved !== true) return true;
   const rule = (otherBackend ?? filterEffects?.backend) ? undefined : currentRule(exchange);
   const upstream = rule && replacementOf(backend.upstream, rule, exchange);

@@ -5,11 +5,18 @@ import type { ExchangeState, FailoverState } from '../exchange-state.js';
 import { PlainRequestHead, type RequestHead } from '../message/heads.js';
 import { changedHeaders, copyHeaders } from '../steps/request-edits.js';
 import type { FailoverDemand, RuleFailover } from './failover-order.js';
+import { RESPONSE_OBSERVER } from '../steps/step-slots.js';
+import { QUERY_HASH } from './upstream.js';
+import { URL_DERIVED_AUTHORITY } from '../sent-authority.js';
+import { SESSION_COOKIES } from '../steps/response-steps.js';
 
 /** What the steps and the cache of a backend can change, as it was before they ran. */
-type Unprepared = Pick<ExchangeState, 'caller' | 'urlDerivedAuthority' | 'sessionCookies'> & {
+interface Unprepared {
   readonly request: RequestHead;
-};
+  readonly caller: ExchangeState['caller'];
+  readonly urlDerivedAuthority: string | undefined;
+  readonly sessionCookies: ReadonlyMap<object, readonly string[]> | undefined;
+}
 
 /**
  * The backends of one request on a rule with failover. A request that moves to another backend starts again with that
@@ -32,7 +39,9 @@ export class RequestFailover implements FailoverState {
   #hasUsedLastResort = false;
 
   constructor(exchange: ExchangeState, rule: RuleEntry, failover: RuleFailover<BackendEntry>) {
-    const { request, caller, urlDerivedAuthority, sessionCookies, context } = exchange;
+    const { request, caller, context } = exchange;
+    const sessionCookies = SESSION_COOKIES.get(exchange);
+    const urlDerivedAuthority = URL_DERIVED_AUTHORITY.get(exchange);
     const session = rule.affinity?.find(exchange);
     const isWrite = !isSafe(request.method);
     this.#exchange = exchange;
@@ -117,7 +126,7 @@ export class RequestFailover implements FailoverState {
   /** Undoes what the current backend's steps and cache have done to the request. */
   leave(spentAttempts: number): void {
     const exchange = this.#exchange;
-    const { request: before, sessionCookies, ...state } = this.#unprepared;
+    const { request: before, caller, urlDerivedAuthority, sessionCookies } = this.#unprepared;
     const { request } = exchange;
     if (this.#current) this.#demand.failed.push(this.#current);
     this.earlierAttempts = exchange.attempts;
@@ -127,12 +136,13 @@ export class RequestFailover implements FailoverState {
     copyHeaders(before.fields, request.fields, names);
     if (request.authority !== before.authority) request.authority = before.authority;
     if (request.path !== before.path) request.path = before.path;
-    Object.assign(exchange, state);
-    exchange.sessionCookies = sessionCookies && new Map(sessionCookies);
+    exchange.caller = caller;
+    URL_DERIVED_AUTHORITY.set(exchange, urlDerivedAuthority);
+    SESSION_COOKIES.set(exchange, sessionCookies && new Map(sessionCookies));
     exchange.endpoint = undefined;
     exchange.cacheResult = '';
-    exchange.queryHash = undefined;
-    exchange.observeResponse = undefined;
+    QUERY_HASH.set(exchange, undefined);
+    RESPONSE_OBSERVER.set(exchange, undefined);
   }
 }
 

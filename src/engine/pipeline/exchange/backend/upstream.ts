@@ -11,6 +11,7 @@ import type { BodyChunk } from '../body/body-chunk.js';
 import type { TunnelEnd } from '../tunnel.js';
 import type { UpstreamFailure } from './upstream-failure.js';
 import type { UpstreamTls } from '../../../../shared/ir/tls.js';
+import { Slot, type SlotOwner } from '../slot.js';
 
 /** Opens requests to one endpoint: a pool of HTTP/1.1 connections or a few multiplexed HTTP/2 ones. */
 export interface EndpointConnector extends Reachable {
@@ -159,7 +160,7 @@ export interface UpstreamHandler {
  * address is known.
  */
 export type BalancingSubject =
-  | { readonly client: Client; readonly request: RequestHead; readonly queryHash?: number | undefined }
+  | { readonly client: Client; readonly request: RequestHead; readonly slots?: SlotOwner['slots'] }
   | { readonly address: string };
 
 /**
@@ -257,3 +258,6 @@ export interface Unavailable {
 export function isUnavailable(choice: object): choice is Unavailable {
   return 'status' in choice;
 }
+
+/** The hash of a time-series range query whose response is merged from several fetches, so that they all go to one endpoint. */
+export const QUERY_HASH = new Slot<number>();

@@ -11,7 +11,12 @@ import { codingFor } from '../message/content-codings.js';
 import type { Termination } from '../exchange-record.js';
 import type { ResponseSource, StoredBody, BodyFilter } from '../exchange.js';
 import type { Fields } from '../message/fields.js';
-import { type ErrorResponse, keptHeadersOf, type PageCause } from '../gateway-responses/error-pages.js';
+import {
+  type ErrorResponse,
+  keptHeadersOf,
+  type PageCause,
+  ERROR_PAGES,
+} from '../gateway-responses/error-pages.js';
 import { gatewayResponse } from '../gateway-responses/gateway-response.js';
 import {
   grpcOutcomeIn,
@@ -124,13 +129,15 @@ export class ClientResponse implements Carrier {
 
   /** Whether `refuse` would call an error page's Service or a TricksterFilter. */
   needsWorkFor({ status }: Failure): boolean {
-    const { errorPages, request, rule } = this.#exchange;
+    const { request, rule } = this.#exchange;
+    const errorPages = ERROR_PAGES.get(this.#exchange);
     if (errorPages?.hasService(status) === true && !isGrpc(request)) return true;
     return rule?.responseSteps.some((step) => step.runsFilter?.()) === true;
   }
 
   #pageCauseOf({ cause, status }: Failure): PageCause {
-    const { checks, rule, errorPages } = this.#exchange;
+    const { checks, rule } = this.#exchange;
+    const errorPages = ERROR_PAGES.get(this.#exchange);
     const own = { status, isUnavailable: this.isUnavailable, isBlocked: checks?.refusal !== undefined };
     return errorPages && rule?.followsNginx ? errorPages.asInNginx(own, cause) : own;
   }
@@ -141,7 +148,8 @@ export class ClientResponse implements Carrier {
    * backend check such as the WAF. (gRPC clients get every detail, in `grpc-message`.)
    */
   #pageOf(failure: Failure, cause: PageCause): ErrorResponse {
-    const { errorPages, checks } = this.#exchange;
+    const { checks } = this.#exchange;
+    const errorPages = ERROR_PAGES.get(this.#exchange);
     const isPublic = failure.status === 413 || checks?.refusal === failure;
     return errorPages?.pageFor(cause) ?? gatewayResponse(failure.status, isPublic ? failure.detail : '');
   }
@@ -258,7 +266,7 @@ export class ClientResponse implements Carrier {
     const exchange = this.#exchange;
     if (isInternalRedirect(exchange, head))
       return this.#refuseInstead(failureOf('accel-redirect'), chunk.last);
-    const page = exchange.errorPages?.replace(head);
+    const page = ERROR_PAGES.get(exchange)?.replace(head);
     if (page && !isGrpc(exchange.request)) return this.#sendPage(page, head, chunk.last);
     const failed = applyResponseSteps(exchange, head);
     if (failed) return this.#refuseInstead(failed.failure, chunk.last);

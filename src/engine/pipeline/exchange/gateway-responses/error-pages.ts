@@ -4,6 +4,7 @@ import { PlainResponseHead, type ResponseHead } from '../message/heads.js';
 import { type GatewayResponse, gatewayResponse } from './gateway-response.js';
 import type { ErrorPage } from '../../../../shared/ir/error-page.js';
 import type { CauseId } from '../../../../shared/causes/causes.js';
+import { Slot } from '../slot.js';
 
 /** The cause of an error. */
 export interface PageCause {
@@ -159,3 +160,6 @@ const OF_THE_CONTENT = [
   'etag',
   'last-modified',
 ];
+
+/** The custom error pages. They are set before any step can reject the request. */
+export const ERROR_PAGES = new Slot<ErrorPages>();

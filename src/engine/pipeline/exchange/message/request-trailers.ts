@@ -7,6 +7,7 @@ import { isForged } from '../../../base/http/known-fields.js';
 import type { ExchangeState } from '../exchange-state.js';
 import { FieldList, type Fields } from './fields.js';
 import { valuesOfEverySpelling } from './field-spellings.js';
+import { LISTENER_GUARDS } from '../steps/step-slots.js';
 
 /** RFC 9530, its predecessors, and the trailers of S3 uploads. */
 const CHECKSUM = /^(?:(?:content-|repr-)?digest|content-md5|x-amz-(?:checksum-[a-z\d]+|trailer-signature))$/;
@@ -30,10 +31,8 @@ export function forwardedTrailers(exchange: ExchangeState, trailers: Fields): Fi
   return kept;
 }
 
-function isGuarded(
-  { request, context, rule, backend, listenerGuards }: ExchangeState,
-  name: string,
-): boolean {
+function isGuarded(exchange: ExchangeState, name: string): boolean {
+  const { request, context, rule, backend } = exchange;
   const { replacedNames = [], guardedNames = [] } = request.fields;
   const { clientAddressHeader = '' } = context.settings;
   const canonical = canonicalName(name);
@@ -42,7 +41,7 @@ function isGuarded(
     [clientAddressHeader, ...replacedNames, ...guardedNames].some((guard) =>
       typeof guard === 'string' ? isSameName(guard, name) : guard(name, request.fields),
     ) ||
-    [rule?.guards, listenerGuards].some(
+    [rule?.guards, LISTENER_GUARDS.get(exchange)].some(
       (guards) => guards?.isIdentityHeader(canonical) === true || guards?.isCredentialHeader?.(canonical),
     ) ||
     // The response to an empty GET may be stored, and its `Vary` may name any header.

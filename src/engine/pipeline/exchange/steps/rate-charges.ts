@@ -4,6 +4,7 @@
  * limit of its own to get that work past the limit of its class.
  */
 import type { RefusalFailure } from '../gateway-responses/failure.js';
+import { Slot, type SlotOwner } from '../slot.js';
 
 /** The count of one request in one rate limit. */
 export interface RateCharge {
@@ -14,10 +15,11 @@ export interface RateCharge {
   refund(): void;
 }
 
-export interface ChargedRequest {
-  /** The latest charge that may still be refunded. */
-  charges?: RateCharge | undefined;
-}
+/** The latest charge that may still be refunded. */
+export const RATE_CHARGES = new Slot<RateCharge>();
+
+/** The remaining quota of the request's rate limits, as the value of `RateLimit`. The first of the limits sends it. */
+export const RATE_LIMIT_HEADER = new Slot<{ readonly value: string; isSent: boolean }>();
 
 export interface RateRefusal extends RefusalFailure {
   /** The time until the limit has room again. */
@@ -25,13 +27,13 @@ export interface RateRefusal extends RefusalFailure {
 }
 
 /** Call it before the request causes work. Its charges so far are then final. */
-export function keepCharges(request: ChargedRequest): void {
-  request.charges = undefined;
+export function keepCharges(request: SlotOwner): void {
+  RATE_CHARGES.set(request, undefined);
 }
 
 /** With `detectingPolicy`, only the charges of that policy's limits in detect mode are refunded. */
-export function refundCharges(request: ChargedRequest, detectingPolicy?: string): void {
-  for (let charge = request.charges; charge; charge = charge.earlier)
+export function refundCharges(request: SlotOwner, detectingPolicy?: string): void {
+  for (let charge = RATE_CHARGES.get(request); charge; charge = charge.earlier)
     if (detectingPolicy === undefined || charge.detectingPolicy === detectingPolicy) charge.refund();
 }
 

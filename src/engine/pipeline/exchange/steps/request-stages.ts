@@ -20,6 +20,9 @@ import { type MirrorCopy, MirrorQueue, type QueuedMirror } from '../mirror-queue
 import { PROXY_AUTHORIZATION } from '../../../base/http/known-fields.js';
 import { removeUnreadSpellings } from '../message/field-spellings.js';
 import { assignRequestId } from '../message/request-id.js';
+import { FILTER_EFFECTS, LISTENER_GUARDS, OTHER_BACKEND, HAS_PROXY_PASS } from './step-slots.js';
+import { STEP_HISTORY } from './step-history.js';
+import { ERROR_PAGES } from '../gateway-responses/error-pages.js';
 
 const RULE_STEPS = 0;
 const BACKEND_STEPS = 1;
@@ -201,11 +204,11 @@ export class RequestStages {
   #leaveRule(): void {
     const exchange = this.#exchange;
     this.#step = 0;
-    exchange.errorPages = undefined;
-    exchange.hasProxyPass = false;
-    exchange.filterEffects = undefined;
-    exchange.history?.leaveRule(exchange.request);
-    exchange.history = undefined;
+    ERROR_PAGES.set(exchange, undefined);
+    HAS_PROXY_PASS.set(exchange, undefined);
+    FILTER_EFFECTS.set(exchange, undefined);
+    STEP_HISTORY.get(exchange)?.leaveRule(exchange.request);
+    STEP_HISTORY.set(exchange, undefined);
     exchange.credentials?.leaveRule();
     exchange.credentials?.showTo('route');
   }
@@ -232,7 +235,7 @@ export class RequestStages {
     if (this.#stage === RULE_STEPS) {
       if (exchange.rule && !this.#runSteps(exchange.rule.requestSteps)) return;
       if (exchange.route?.next) {
-        exchange.listenerGuards = exchange.route.rule.guards;
+        LISTENER_GUARDS.set(exchange, exchange.route.rule.guards);
         this.#enter(exchange.route.next(exchange.request));
         return;
       }
@@ -418,7 +421,7 @@ export class RequestStages {
     const session = rule.affinity?.find(exchange);
     const kept = session && unlessStranded(session, rule);
     const backend =
-      exchange.filterEffects?.backend ??
+      FILTER_EFFECTS.get(exchange)?.backend ??
       kept?.backend ??
       exchange.context.logins?.backendAmong(rule.backends.entries, exchange) ??
       rule.backends.next(exchange, session && hasEndpoint);
@@ -430,7 +433,7 @@ export class RequestStages {
   /** Undefined if the rule has no failover, or a filter has chosen the backend. */
   #backendWithFailover(rule: RuleEntry): BackendEntry | undefined {
     const exchange = this.#exchange;
-    if (!rule.failover || exchange.filterEffects?.backend) return undefined;
+    if (!rule.failover || FILTER_EFFECTS.get(exchange)?.backend) return undefined;
     const failover = new RequestFailover(exchange, rule, rule.failover);
     const first = failover.first();
     exchange.failover = this.#failover = failover;
@@ -446,7 +449,7 @@ export class RequestStages {
     const exchange = this.#exchange;
     const { rule } = exchange;
     if (!rule) return false;
-    const backend = exchange.otherBackend ?? this.#backendWithFailover(rule) ?? this.#backendOf(rule);
+    const backend = OTHER_BACKEND.get(exchange) ?? this.#backendWithFailover(rule) ?? this.#backendOf(rule);
     this.#useBackend(backend);
     this.#mirrors?.copy(exchange.request);
     if (backend && !backend.refusal) return true;

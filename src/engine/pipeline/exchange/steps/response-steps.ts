@@ -6,15 +6,21 @@ import { CpuLimitExceeded, cpuMeter } from '../../../../shared/util/cpu-meter.js
 import type { Fields } from '../message/fields.js';
 import { StepFailure } from './filter-effects.js';
 import { startsSession } from './session-rules.js';
+import { Slot } from '../slot.js';
+import { FILTER_EFFECTS } from './step-slots.js';
 
 interface RoutedExchange extends PipelineExchange {
   readonly rule: RuleEntry | undefined;
   readonly backend: BackendEntry | undefined;
 }
 
+/** Session `Set-Cookie` values for the response, keyed by the step that issued them. See `addSessionCookies`. */
+export const SESSION_COOKIES = new Slot<Map<object, readonly string[]>>();
+
 /** Whether {@link applyResponseSteps} may change a head. */
-export function changesResponses({ backend, rule, sessionCookies }: RoutedExchange): boolean {
-  if (sessionCookies || (backend && backend.responseSteps.length > 0)) return true;
+export function changesResponses(exchange: RoutedExchange): boolean {
+  const { backend, rule } = exchange;
+  if (SESSION_COOKIES.get(exchange) || (backend && backend.responseSteps.length > 0)) return true;
   return rule !== undefined && (rule.responseSteps.length > 0 || rule.affinity !== undefined);
 }
 
@@ -29,13 +35,14 @@ export function applyResponseSteps(exchange: RoutedExchange, head: ResponseHead)
     (backend && run(backend.responseSteps, exchange, head)) ?? run(rule.responseSteps, exchange, head);
   exchange.cacheDirectives?.onDelivery?.(head.fields);
   if (rule.affinity && startsSession(exchange, rule)) rule.affinity.remember(exchange, head);
-  if (exchange.sessionCookies) writeSessionCookies(exchange.sessionCookies, head.fields);
+  const sessionCookies = SESSION_COOKIES.get(exchange);
+  if (sessionCookies) writeSessionCookies(sessionCookies, head.fields);
   return failure;
 }
 
 /** Runs `onBackendResponse` of the request's filters. */
 export function applyBackendHooks(exchange: PipelineExchange, head: ResponseHead): StepFailure | undefined {
-  for (const hook of exchange.filterEffects?.backendHooks ?? []) {
+  for (const hook of FILTER_EFFECTS.get(exchange)?.backendHooks ?? []) {
     const failure = hook(exchange, head);
     if (failure) return failure;
   }
@@ -57,7 +64,8 @@ export function applyOwnResponseSteps(
   head: ResponseHead,
   isError: boolean,
 ): StepFailure | undefined {
-  const { rule, backend, sessionCookies } = exchange;
+  const { rule, backend } = exchange;
+  const sessionCookies = SESSION_COOKIES.get(exchange);
   const ofBackend = backend ? backend.ownResponseSteps : rule?.ownResponseSteps;
   const steps = [...(ofBackend ?? []), ...(rule?.responseSteps ?? [])].filter((step) => !step.isForBackends);
   const { fields } = head;
@@ -118,7 +126,8 @@ function restoreLength({ contentLength, fields }: ResponseHead): void {
  * replaces its cookies.
  */
 export function addSessionCookies(exchange: AuthExchange, issuer: object, cookies: readonly string[]): void {
-  if (cookies.length > 0) (exchange.sessionCookies ??= new Map()).set(issuer, cookies);
+  if (cookies.length > 0)
+    (SESSION_COOKIES.get(exchange) ?? SESSION_COOKIES.set(exchange, new Map())).set(issuer, cookies);
 }
 
 /** Headers that a CDN or proxy obeys instead of `Cache-Control`. RFC 9213 defines the first form. */

@@ -1,5 +1,6 @@
 /** When a sticky session starts and how long it holds, for every kind of session. */
 import type { BackendEntry, PipelineExchange, RuleEntry, SessionTarget } from '../exchange.js';
+import { OTHER_BACKEND } from './step-slots.js';
 
 /** A terminating pod that still serves counts, because it gets the requests if its Service has no other. */
 export function hasEndpoint({ upstream }: BackendEntry): boolean {
@@ -17,7 +18,7 @@ export function unlessStranded(session: SessionTarget, { backends }: RuleEntry):
  * client will request the scripts of the page from the same one.
  */
 export function startsSession(exchange: PipelineExchange, { backends }: RuleEntry): boolean {
-  if (exchange.otherBackend || exchange.isOnOtherVersion === true) return false;
+  if (OTHER_BACKEND.get(exchange) || exchange.isOnOtherVersion === true) return false;
   if (exchange.failover?.hasMovedSession === true) return false;
   return exchange.endpoint !== undefined || backends.entries.length > 1;
 }

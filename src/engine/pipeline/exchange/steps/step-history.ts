@@ -1,6 +1,7 @@
 import type { Snapshot } from './request-edits.js';
 import type { FieldList, Fields } from '../message/fields.js';
 import { CREDENTIAL_HEADERS } from '../message/identity-fields.js';
+import { Slot, type SlotOwner } from '../slot.js';
 
 /**
  * Bounds on the recorded header names. A step that reads more names, or a longer one, counts as having read
@@ -77,6 +78,8 @@ export class StepHistory {
   }
 }
 
-export function historyOf(exchange: { history?: StepHistory | undefined }): StepHistory {
-  return (exchange.history ??= new StepHistory());
+export const STEP_HISTORY = new Slot<StepHistory>();
+
+export function historyOf(exchange: SlotOwner): StepHistory {
+  return STEP_HISTORY.get(exchange) ?? STEP_HISTORY.set(exchange, new StepHistory());
 }

@@ -14,6 +14,7 @@ import {
   type OkHttpResponse,
 } from './check-protocol.js';
 import { peerIdentityOf } from './peer-identity.js';
+import { Slot, type SlotOwner } from '../../exchange/slot.js';
 
 /**
  * The messages of `envoy.service.auth.v3.Authorization/Check`, which GEP-1494 uses for authorization over
@@ -46,17 +47,15 @@ export interface Denial {
 }
 
 /** All checks of a request have one ID. `X-Request-ID` is not used, because a client can choose it. */
-const requestIds = new WeakMap<object, string>();
+const CHECK_ID = new Slot<string>();
 
-export function checkIdOf(exchange: object): string {
-  const id = requestIds.get(exchange) ?? newRequestId();
-  requestIds.set(exchange, id);
-  return id;
+export function checkIdOf(exchange: SlotOwner): string {
+  return CHECK_ID.get(exchange) ?? CHECK_ID.set(exchange, newRequestId());
 }
 
 /** Encodes a `service.auth.v3.CheckRequest` for a request, with the headers that may be forwarded. */
 export function encodeCheckRequest(
-  exchange: Pick<AuthExchange, 'client' | 'context' | 'request' | 'startedAt'>,
+  exchange: Pick<AuthExchange, 'client' | 'context' | 'request' | 'slots' | 'startedAt'>,
   headers: Iterable<readonly [string, string]>,
   body: Buffer | undefined,
 ): Buffer {

@@ -13,6 +13,7 @@ import type { UpstreamTarget } from '../../exchange/backend/upstream.js';
 import type { AuthExchange, RequestStep, ResponseStep } from '../../exchange/exchange.js';
 import { GrpcAuthorization } from './grpc-authorization.js';
 import { HttpAuthorization } from './http-authorization.js';
+import { STEP_HISTORY } from '../../exchange/steps/step-history.js';
 
 export function authorizationService(
   filter: ExternalAuth,
@@ -48,7 +49,9 @@ export class ExternalAuthorization implements RequestStep {
 }
 
 /** Refuses the request if an earlier step has decided, or made a cache key, by an identity that the service replaces. */
-function unlessMisread({ request, history }: AuthExchange, verdict: Verdict): Verdict {
+function unlessMisread(exchange: AuthExchange, verdict: Verdict): Verdict {
+  const { request } = exchange;
+  const history = STEP_HISTORY.get(exchange);
   const reads = history?.reads;
   if (!reads || !verdict.allowed) return verdict;
   const verified = request.fields.toList();

@@ -35,6 +35,7 @@ import { fieldsForService } from '../../exchange/authentication/credentials.js';
 import { correctDescription } from '../../exchange/authentication/request-description.js';
 import { isNotChecksum } from '../../exchange/message/request-trailers.js';
 import { canonicalName } from '../../../../shared/formats/http/header-names.js';
+import { Slot } from '../../exchange/slot.js';
 
 const CHECK = '/envoy.service.auth.v3.Authorization/Check';
 const MAX_RESPONSE_BYTES = 256 * 1024;
@@ -96,17 +97,17 @@ export class GrpcAuthorization implements Authenticator {
 const SET_BY_ENVOY = /^x-envoy-(?:internal|external-address|auth-partial-body)$/;
 const FROM_TRUSTED_PEERS = /^x-(?:request-id$|envoy-)/;
 
-const clientHeaders = new WeakMap<object, Fields>();
+const CLIENT_HEADERS = new Slot<Fields>();
 
 /** Runs before the steps of a rule with a gRPC service, so that the headers that they set are not taken for the client's. */
-export function recordClientHeaders(exchange: Pick<AuthExchange, 'request'>): void {
-  if (!clientHeaders.has(exchange)) clientHeaders.set(exchange, exchange.request.fields.toList());
+export function recordClientHeaders(exchange: Pick<AuthExchange, 'request' | 'slots'>): void {
+  if (!CLIENT_HEADERS.get(exchange)) CLIENT_HEADERS.set(exchange, exchange.request.fields.toList());
 }
 
 /** As in Envoy, neither the service nor the backend gets a client's `x-envoy-*` or request ID. */
 function sanitize(exchange: AuthExchange, fields: Fields): void {
   const { client, context } = exchange;
-  const received = clientHeaders.get(exchange) ?? fields;
+  const received = CLIENT_HEADERS.get(exchange) ?? fields;
   const isUntrusted = (name: string, value: string): boolean =>
     !context.trusted && FROM_TRUSTED_PEERS.test(canonicalName(name)) && received.getAll(name).includes(value);
   const forged: string[] = [];

@@ -7,6 +7,7 @@ import {
 import { RoundRobin } from '../../../../../src/engine/backends/upstream/endpoint-picker.js';
 import { Reachability } from '../../../../../src/engine/pipeline/exchange/attempts/reachability.js';
 import { FakeExchange } from '../../../../support/engine/fake-exchange.js';
+import { QUERY_HASH } from '../../../../../src/engine/pipeline/exchange/backend/upstream.js';
 
 describe('the endpoint of a range query', () => {
   it('stays the same, except for the repeat of a fetch that may hang', () => {
@@ -15,7 +16,8 @@ describe('the endpoint of a range query', () => {
     const { client, request } = new FakeExchange();
     for (let queryHash = 0; queryHash < 20; queryHash++) {
       const [first, second, repeat] = [false, false, true].map((isRepeat) => {
-        const subject = { client, request, queryHash, tap: { isRepeat } };
+        const subject = { client, request, slots: undefined, tap: { isRepeat } };
+        QUERY_HASH.set(subject, queryHash);
         return chooseEndpoint(defaultPickers(rotations, subject), undefined, subject);
       });
       expect(first).to.equal(second).and.not.equal(repeat);
@@ -34,7 +36,8 @@ describe('the endpoint of a range query', () => {
         reachability: new Reachability({ now: () => nowMs }),
       }));
       const { client, request } = new FakeExchange({ method: 'POST' });
-      const subject = { client, request, queryHash: 1 };
+      const subject = { client, request, slots: undefined };
+      QUERY_HASH.set(subject, 1);
       const choose = (): Reachability =>
         chooseEndpoint(
           defaultPickers({ near: new RoundRobin(members, 0), far: undefined }, subject),

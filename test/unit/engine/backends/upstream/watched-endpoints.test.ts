@@ -7,6 +7,7 @@ import { EndpointStates } from '../../../../../src/engine/backends/upstream/endp
 import { WatchedEndpoints } from '../../../../../src/engine/backends/upstream/watched-endpoints.js';
 import type { BackendSettings, Ejection } from '../../../../../src/shared/ir/upstream.js';
 import { FakeExchange } from '../../../../support/engine/fake-exchange.js';
+import { QUERY_HASH } from '../../../../../src/engine/pipeline/exchange/backend/upstream.js';
 
 const EJECTION: Ejection = { errors: 3, baseMs: 1_000, maxMs: 5_000, maxPercent: 50 };
 
@@ -147,7 +148,11 @@ describe('WatchedEndpoints', () => {
       const { endpoints } = watch(settings);
       return new Set(
         Array.from({ length: 100 }, () =>
-          endpoints.choose(undefined, undefined, { client, request, queryHash: 1 }),
+          endpoints.choose(undefined, undefined, {
+            client,
+            request,
+            slots: { slot: QUERY_HASH, value: 1, next: undefined },
+          }),
         ),
       ).size;
     };

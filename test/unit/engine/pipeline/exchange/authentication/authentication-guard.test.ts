@@ -19,6 +19,7 @@ import { FieldList } from '../../../../../../src/engine/pipeline/exchange/messag
 import { PlainResponseHead } from '../../../../../../src/engine/pipeline/exchange/message/heads.js';
 import { IdentityFields } from '../../../../../../src/engine/pipeline/exchange/message/identity-fields.js';
 import { FakeExchange, fieldsOf } from '../../../../../support/engine/fake-exchange.js';
+import { SESSION_COOKIES } from '../../../../../../src/engine/pipeline/exchange/steps/response-steps.js';
 
 const ANN: Admission = { allowed: true, user: 'ann', principal: 'ann', identity: ['x-user', 'ann'] };
 const DENIED = denial(401, 'no password', 'Basic');
@@ -96,7 +97,7 @@ describe('AuthenticationGuard', () => {
       method({ ...ANN, response: ['set-cookie', 'session=1', 'x-quota', '5'] }),
     );
     expect(added).to.deep.equal({ 'x-quota': '5' });
-    expect([...exchange.sessionCookies!.values()]).to.deep.equal([['session=1']]);
+    expect([...SESSION_COOKIES.get(exchange)!.values()]).to.deep.equal([['session=1']]);
   });
 
   it("applies a service's edits", async () => {
