@@ -3,7 +3,10 @@ import { useEffect, useRef } from 'preact/hooks';
 
 import { countText } from '../src/operations/management/api/format.js';
 import type { Overview } from '../src/operations/management/api/overview.js';
-import { TokenForm } from './components/parts.js';
+import { FreshnessNotice, isStarting } from './components/freshness-notice.js';
+import { Empty, TokenForm } from './components/parts.js';
+import { ProblemList } from './components/problem-list.js';
+import { Generation, type LoadState, usePageState } from './data/freshness.js';
 import { type Location, useLocation } from './data/location.js';
 import { type Theme, useTheme } from './data/theme.js';
 import { type Observation, useObservation } from './data/use-observation.js';
@@ -41,6 +44,9 @@ export function App(): VNode {
   const [theme, toggleTheme] = useTheme();
   const { data: overview, error } = useOverview();
   const isLocked = error?.status === 401 || error?.status === 403;
+  const loads = usePageState();
+  // A proxy or the kubectl plugin responds with an error in place of a gateway that it cannot reach.
+  const state: LoadState = error ? { ...loads, freshness: 'unreachable' } : loads;
   const traffic = useTraffic();
   const observation = useObservation();
   const main = useRef<HTMLElement>(null);
@@ -70,21 +76,36 @@ export function App(): VNode {
         <button onClick={toggleTheme}>{theme === 'dark' ? 'Light theme' : 'Dark theme'}</button>
       </header>
       <main ref={main} tabIndex={-1}>
-        {isLocked && <TokenForm reason={error.message} />}
-        {error && !isLocked && <RetryNotice message={error.message} hasData={overview !== undefined} />}
-        {overview && !isLocked && <Coverage overview={overview} />}
-        {overview && !isLocked && <View {...{ location, overview, theme, traffic, observation }} />}
+        {isLocked ? (
+          <TokenForm reason={error.message} />
+        ) : (
+          <FreshnessNotice state={state} overview={overview} reason={error?.message} />
+        )}
+        {overview && (
+          <div class="stack view" data-freshness={state.freshness}>
+            <Coverage overview={overview} />
+            <Generation.Provider value={generationOf(overview)}>
+              {isStarting(overview) ? (
+                <StartProblems overview={overview} />
+              ) : (
+                <View {...{ location, overview, theme, traffic, observation }} />
+              )}
+            </Generation.Provider>
+          </div>
+        )}
+        {state.freshness === 'starting' && <Empty>Loading…</Empty>}
       </main>
     </>
   );
 }
 
-function RetryNotice({ message, hasData }: { readonly message: string; readonly hasData: boolean }): VNode {
-  return (
-    <p class="notice error" role="alert">
-      {message} {hasData && 'The data below is out of date.'} Retrying.
-    </p>
-  );
+function generationOf({ replicas }: Overview): string {
+  return JSON.stringify(replicas.map(({ name, startedAtMs, isStarting: flag }) => [name, startedAtMs, flag]));
+}
+
+/** The problems may say what the start is waiting for. */
+function StartProblems({ overview: { problems, problemCount } }: { overview: Overview }): VNode | null {
+  return problemCount > 0 ? <ProblemList problems={problems} total={problemCount} /> : null;
 }
 
 function View({

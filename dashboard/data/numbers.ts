@@ -7,6 +7,14 @@ export function numberText(value: number): string {
   return COMPACT.format(value);
 }
 
+const CLOCK = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' });
+const CALENDAR = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'medium' });
+
+/** The local time, with the date unless it is today. */
+export function timeText(atMs: number): string {
+  return (new Date(atMs).toDateString() === new Date().toDateString() ? CLOCK : CALENDAR).format(atMs);
+}
+
 export function rateText(perSecond: number): string {
   return `${numberText(Number(perSecond.toFixed(2)))}/s`;
 }

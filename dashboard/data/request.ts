@@ -10,6 +10,11 @@ export class RequestError extends Error {
     super(message);
   }
 
+  /** The same request may succeed later. */
+  get isTemporary(): boolean {
+    return this.status === 0 || this.status === 429 || this.status >= 500;
+  }
+
   static of(error: unknown): RequestError {
     return error instanceof RequestError ? error : new RequestError('The gateway does not respond.', 0);
   }

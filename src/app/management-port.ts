@@ -97,7 +97,15 @@ export async function openManagementPort(
       ...dashboardHandlers({
         identity: () => ({
           scope: state.isStandalone ? 'standalone' : 'replica',
-          replicas: [{ name, version, isLeader: state.isLeader() }],
+          replicas: [
+            {
+              name,
+              version,
+              isLeader: state.isLeader(),
+              startedAtMs,
+              ...(!state.outcome() && { isStarting: true }),
+            },
+          ],
           revision: `${startedAtMs}.${state.outcome()?.result?.revision ?? 0}`,
         }),
         problems: () => diagnostics.problems(),

@@ -21,6 +21,10 @@ export interface ReplicaInfo {
   readonly name: string;
   readonly version?: string;
   readonly isLeader?: boolean;
+  /** When its counts and its history begin. */
+  readonly startedAtMs?: number;
+  /** It has no configuration yet. */
+  readonly isStarting?: true;
   /** Why the replica's data is missing. */
   readonly error?: string;
 }
