@@ -107,7 +107,7 @@ export async function checkFirewallTuning({ page, gateway, check, screenshot }: 
     );
     await shows(page, 'pre', 'mode: block', '1 client. Gives up rule 942100', 'arguments: [text]');
     await screenshot('firewall-tuning');
-    gateway.writeObjects('firewall.yaml', '');
+    gateway.writeObjects('firewall.yaml', '# No objects\n');
   });
 }
 

@@ -90,7 +90,7 @@ export async function checkLongNames({ page, gateway, check, open, screenshot }:
   }
   await page.setViewportSize(size);
   await check('removed routes and their problems disappear', async () => {
-    gateway.writeObjects('many.yaml', '');
+    gateway.writeObjects('many.yaml', '# No objects\n');
     await open('routes');
     await shows(page, '[role=status]', /^6 routes/);
   });
