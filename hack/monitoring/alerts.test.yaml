@@ -6,32 +6,40 @@ tests:
   - name: a route with more than 5 % errors fires, summed over replicas; a quiet or healthy route does not
     interval: 1m
     input_series:
-      - series: trickster_route_requests_total{job="g",instance="a",route="HTTPRoute/shop/cart",http_status="5xx"}
+      - series: trickster_route_responses_total{namespace="edge",job="g",instance="a",route_namespace="shop",route_kind="Ingress",route_name="cart",code="500"}
         values: 0+60x20
-      - series: trickster_route_requests_total{job="g",instance="b",route="HTTPRoute/shop/cart",http_status="2xx"}
+      - series: trickster_route_responses_total{namespace="edge",job="g",instance="b",route_namespace="shop",route_kind="Ingress",route_name="cart",code="200"}
         values: 0+540x20
-      - series: trickster_route_requests_total{job="g",instance="a",route="HTTPRoute/shop/quiet",http_status="5xx"}
+      - series: trickster_route_responses_total{namespace="edge",job="g",instance="a",route_namespace="shop",route_kind="Ingress",route_name="quiet",code="500"}
         values: 0+1x20
-      - series: trickster_route_requests_total{job="g",instance="a",route="HTTPRoute/shop/busy",http_status="5xx"}
+      - series: trickster_route_responses_total{namespace="edge",job="g",instance="a",route_namespace="shop",route_kind="Ingress",route_name="busy",code="500"}
         values: 0+60x20
-      - series: trickster_route_requests_total{job="g",instance="a",route="HTTPRoute/shop/busy",http_status="2xx"}
+      - series: trickster_route_responses_total{namespace="edge",job="g",instance="a",route_namespace="shop",route_kind="Ingress",route_name="busy",code="200"}
         values: 0+6000x20
     alert_rule_test:
       - { eval_time: 4m, alertname: TricksterHighErrorRate }
       - eval_time: 15m
         alertname: TricksterHighErrorRate
         exp_alerts:
-          - exp_labels: { severity: critical, job: g, route: HTTPRoute/shop/cart }
+          - exp_labels:
+              severity: critical
+              job: g
+              namespace: shop
+              gateway_namespace: edge
+              route: Ingress/shop/cart
+              route_namespace: shop
+              route_kind: Ingress
+              route_name: cart
             exp_annotations:
-              summary: 10% of the requests to HTTPRoute/shop/cart fail with 5xx.
+              summary: 10% of the requests to Ingress/shop/cart fail with 5xx.
               runbook_url: docs/guides/runbook.md#tricksterhigherrorrate
 
   - name: a route that keeps failing over fires; one that failed over for a moment does not
     interval: 1m
     input_series:
-      - series: trickster_route_failovers_total{job="g",instance="a",route="HTTPRoute/shop/cart",backend="Service/shop/cart/80"}
+      - series: trickster_route_failovers_total{namespace="edge",job="g",instance="a",route="HTTPRoute/shop/cart",backend="Service/shop/cart/80"}
         values: 0+60x20
-      - series: trickster_route_failovers_total{job="g",instance="a",route="HTTPRoute/shop/blip",backend="Service/shop/blip/80"}
+      - series: trickster_route_failovers_total{namespace="edge",job="g",instance="a",route="HTTPRoute/shop/blip",backend="Service/shop/blip/80"}
         values: 0+0x4 30+0x15
     alert_rule_test:
       - { eval_time: 4m, alertname: TricksterRouteFailingOver }
@@ -39,7 +47,14 @@ tests:
         alertname: TricksterRouteFailingOver
         exp_alerts:
           - exp_labels:
-              { severity: warning, job: g, route: HTTPRoute/shop/cart, backend: Service/shop/cart/80 }
+              {
+                severity: warning,
+                job: g,
+                namespace: shop,
+                gateway_namespace: edge,
+                route: HTTPRoute/shop/cart,
+                backend: Service/shop/cart/80,
+              }
             exp_annotations:
               summary: HTTPRoute/shop/cart is failing over, because Service/shop/cart/80 has no usable endpoint.
               runbook_url: docs/guides/runbook.md#tricksterroutefailingover
@@ -47,24 +62,32 @@ tests:
   - name: a certificate fires one of the two expiry alerts, by its remaining lifetime
     interval: 1m
     input_series:
-      - series: trickster_tls_certificate_expiration_time_seconds{job="g",certificate="shop/fresh"}
+      - series: trickster_tls_certificate_expiration_time_seconds{namespace="edge",job="g",certificate="shop/fresh"}
         values: 5184000+0x130
-      - series: trickster_tls_certificate_expiration_time_seconds{job="g",certificate="shop/soon"}
+      - series: trickster_tls_certificate_expiration_time_seconds{namespace="edge",job="g",certificate="shop/soon"}
         values: 871200+0x130
-      - series: trickster_tls_certificate_expiration_time_seconds{job="g",certificate="shop/expired"}
+      - series: trickster_tls_certificate_expiration_time_seconds{namespace="edge",job="g",certificate="shop/expired"}
         values: 60+0x130
     alert_rule_test:
       - eval_time: 2h
         alertname: TricksterCertificateExpiresSoon
         exp_alerts:
-          - exp_labels: { severity: warning, job: g, certificate: shop/soon }
+          - exp_labels:
+              { severity: warning, job: g, namespace: shop, gateway_namespace: edge, certificate: shop/soon }
             exp_annotations:
               summary: The certificate in Secret shop/soon expires in 10d 0h 0m 0s.
               runbook_url: docs/guides/runbook.md#trickstercertificateexpiressoon
       - eval_time: 2h
         alertname: TricksterCertificateExpiring
         exp_alerts:
-          - exp_labels: { severity: critical, job: g, certificate: shop/expired }
+          - exp_labels:
+              {
+                severity: critical,
+                job: g,
+                namespace: shop,
+                gateway_namespace: edge,
+                certificate: shop/expired,
+              }
             exp_annotations:
               summary: The certificate in Secret shop/expired has expired or expires within 2 days.
               runbook_url: docs/guides/runbook.md#trickstercertificateexpiring
@@ -128,15 +151,16 @@ tests:
   - name: failed inspections fire, and blocked requests do not
     interval: 1m
     input_series:
-      - series: trickster_waf_requests_total{job="g",policy="shop/a",result="failed"}
+      - series: trickster_waf_requests_total{namespace="edge",job="g",policy="shop/a",result="failed"}
         values: 0+60x20
-      - series: trickster_waf_requests_total{job="g",policy="shop/b",result="blocked"}
+      - series: trickster_waf_requests_total{namespace="edge",job="g",policy="shop/b",result="blocked"}
         values: 0+60x20
     alert_rule_test:
       - eval_time: 15m
         alertname: TricksterFirewallFailing
         exp_alerts:
-          - exp_labels: { severity: warning, job: g, policy: shop/a }
+          - exp_labels:
+              { severity: warning, job: g, namespace: shop, gateway_namespace: edge, policy: shop/a }
             exp_annotations:
               summary: The firewall shop/a cannot inspect some requests.
               runbook_url: docs/guides/runbook.md#tricksterfirewallfailing

@@ -2,6 +2,11 @@
 import type { Board, Panel } from './grafana-json.js';
 
 const SCOPE = 'job=~"$job",instance=~"$instance"';
+/** The chosen namespaces, in the label of their own and in labels of the form `Kind/namespace/name`. */
+const OF_TEAM = 'route_namespace=~"$namespace"';
+const ofTeam = (label: string): string => `${label}=~"[^/]+/($namespace)/.*"`;
+const ROUTE = 'route_kind, route_namespace, route_name';
+const ROUTE_LEGEND = '{{route_kind}} {{route_namespace}}/{{route_name}}';
 const HITS = 'cache_status=~"hit|phit|nchit|rhit|proxy-hit"';
 /** Results for which no request reached the backend, and results for which no body came from it. */
 const NO_REQUEST = 'cache_status=~"hit|nchit|proxy-hit"';
@@ -11,9 +16,10 @@ const gauge = (name: string, filter = ''): string => `trickster_${name}{${SCOPE}
 const sum = (expression: string, by = ''): string => `sum${by && ` by (${by}) `}(${expression})`;
 const rate = (name: string, by = '', filter = ''): string =>
   sum(`rate(${gauge(name, filter)}[$__rate_interval])`, by);
-const ratio = (name: string, part: string, by = ''): string => `${rate(name, by, part)} / ${rate(name, by)}`;
-const quantile = (q: number, name: string, by = ''): string =>
-  `histogram_quantile(${q}, ${rate(`${name}_bucket`, by ? `le, ${by}` : 'le')})`;
+const ratio = (name: string, part: string, by = '', filter = ''): string =>
+  `${rate(name, by, filter ? `${filter},${part}` : part)} / ${rate(name, by, filter)}`;
+const quantile = (q: number, name: string, by = '', filter = ''): string =>
+  `histogram_quantile(${q}, ${rate(`${name}_bucket`, by ? `le, ${by}` : 'le', filter)})`;
 const top = (expression: string): string => `topk(10, ${expression})`;
 
 function panel(title: string, unit: Panel['unit'], description: string, queries: Panel['queries']): Panel {
@@ -23,6 +29,7 @@ function panel(title: string, unit: Panel['unit'], description: string, queries:
 const TRAFFIC: Board = {
   uid: 'trickster-traffic',
   title: 'Trickster Gateway / Traffic',
+  hasNamespaces: true,
   stats: [
     panel('Requests', 'reqps', 'All listeners.', { requests: rate('frontend_requests_total') }),
     panel('5xx', 'percentunit', 'Share of responses with a 5xx status.', {
@@ -50,20 +57,39 @@ const TRAFFIC: Board = {
       'Requests that the gateway refused, and streams and connections that it ended.',
       { '{{cause}}': top(rate('failures_total', 'cause')) },
     ),
+    panel('Responses of routes', 'reqps', 'By status code, in the chosen namespaces.', {
+      '{{code}}': rate('route_responses_total', 'code', OF_TEAM),
+    }),
     panel('Busiest routes', 'reqps', 'The ten routes with the most requests.', {
-      '{{route}}': top(rate('route_requests_total', 'route')),
+      [ROUTE_LEGEND]: top(rate('route_responses_total', ROUTE, OF_TEAM)),
     }),
     panel('5xx by route', 'percentunit', 'The ten routes with the largest share of 5xx responses.', {
-      '{{route}}': top(ratio('route_requests_total', 'http_status="5xx"', 'route')),
+      [ROUTE_LEGEND]: top(ratio('route_responses_total', 'code=~"5.."', ROUTE, OF_TEAM)),
     }),
-    panel('Slowest routes (p95)', 's', 'The ten routes with the highest latency.', {
-      '{{route}}': top(`${quantile(0.95, 'route_requests_duration_seconds', 'route')} > 0`),
+    panel(
+      'Errors by route and backend',
+      'reqps',
+      'Includes the responses that the gateway sent for a backend.',
+      {
+        [`${ROUTE_LEGEND} {{backend}} {{code}}`]: top(
+          rate('route_responses_total', `${ROUTE}, backend, code`, `${OF_TEAM},code=~"[45].."`),
+        ),
+      },
+    ),
+    panel('Slowest routes (p95)', 's', 'The ten slowest pairs of route and backend.', {
+      [`${ROUTE_LEGEND} {{backend}}`]: top(
+        `${quantile(0.95, 'route_response_duration_seconds', `${ROUTE}, backend`, OF_TEAM)} > 0`,
+      ),
     }),
     panel('Slowest backends (p95)', 's', 'Time until the response headers of the backend arrive.', {
-      '{{backend}}': top(`${quantile(0.95, 'backend_requests_duration_seconds', 'backend')} > 0`),
+      '{{backend}}': top(
+        `${quantile(0.95, 'backend_requests_duration_seconds', 'backend', ofTeam('backend'))} > 0`,
+      ),
     }),
     panel('Backend requests', 'reqps', 'The ten busiest pairs of backend and status class.', {
-      '{{backend}} {{http_status}}': top(rate('backend_requests_total', 'backend, http_status')),
+      '{{backend}} {{http_status}}': top(
+        rate('backend_requests_total', 'backend, http_status', ofTeam('backend')),
+      ),
     }),
     panel('Backend connections and retries', 'ops', 'Failed connections point to unreachable endpoints.', {
       '{{result}}': rate('proxy_upstream_connections_total', 'result'),
@@ -92,6 +118,7 @@ const TRAFFIC: Board = {
 const CACHE: Board = {
   uid: 'trickster-cache',
   title: 'Trickster Gateway / Cache',
+  hasNamespaces: true,
   stats: [
     panel('Hit ratio', 'percentunit', 'Of requests to rules with caching enabled.', {
       ratio: ratio('cache_requests_total', HITS),
@@ -117,10 +144,12 @@ const CACHE: Board = {
       '{{cache_status}}': rate('cache_requests_total', 'cache_status'),
     }),
     panel('Hit ratio by route', 'percentunit', 'The ten busiest routes with caching enabled.', {
-      '{{route}}': `${ratio('cache_requests_total', HITS, 'route')} and ${top(rate('cache_requests_total', 'route'))}`,
+      '{{route}}': `${ratio('cache_requests_total', HITS, 'route', ofTeam('route'))} and ${top(rate('cache_requests_total', 'route', ofTeam('route')))}`,
     }),
     panel('Misses by route', 'reqps', 'The ten routes that send the most requests past the cache.', {
-      '{{route}}': top(rate('cache_requests_total', 'route', HITS.replace('=~', '!~'))),
+      '{{route}}': top(
+        rate('cache_requests_total', 'route', `${ofTeam('route')},${HITS.replace('=~', '!~')}`),
+      ),
     }),
     panel('Bytes by cache result', 'Bps', 'Response bodies of rules with caching enabled.', {
       '{{cache_status}}': rate('cache_served_bytes_total', 'cache_status'),

@@ -3,6 +3,8 @@
 export interface Board {
   readonly uid: string;
   readonly title: string;
+  /** Its panels of routes and backends select by the variable `namespace`. */
+  readonly hasNamespaces?: boolean;
   /** Single values, in one row at the top. */
   readonly stats: readonly Panel[];
   /** Time series, two to a row. */
@@ -19,11 +21,22 @@ export interface Panel {
 }
 
 const DATASOURCE = { type: 'prometheus', uid: '${datasource}' };
+const ANY_VALUES = {
+  multi: true,
+  includeAll: true,
+  allValue: '.*',
+  current: { text: 'All', value: '$__all' },
+};
+const NAMESPACE = {
+  ...labelVariable('route_namespace', 'trickster_route_responses_total{job=~"$job"}'),
+  ...ANY_VALUES,
+  name: 'namespace',
+};
 const GRID_WIDTH = 24;
 const STAT_HEIGHT = 4;
 const CHART_HEIGHT = 8;
 
-export function grafanaJson({ uid, title, stats, charts }: Board): string {
+export function grafanaJson({ uid, title, hasNamespaces, stats, charts }: Board): string {
   const statWidth = GRID_WIDTH / stats.length;
   const half = GRID_WIDTH / 2;
   const panels = [
@@ -53,13 +66,8 @@ export function grafanaJson({ uid, title, stats, charts }: Board): string {
       list: [
         { name: 'datasource', label: 'Data source', type: 'datasource', query: 'prometheus' },
         labelVariable('job', 'trickster_build_info'),
-        {
-          ...labelVariable('instance', 'trickster_build_info{job=~"$job"}'),
-          multi: true,
-          includeAll: true,
-          allValue: '.*',
-          current: { text: 'All', value: '$__all' },
-        },
+        { ...labelVariable('instance', 'trickster_build_info{job=~"$job"}'), ...ANY_VALUES },
+        ...(hasNamespaces ? [NAMESPACE] : []),
       ],
     },
     panels: panels.map((panel, i) => ({ id: i + 1, ...panel })),

@@ -1,5 +1,5 @@
 /**
- * `make check-monitoring`: tests the alert rules with promtool, then runs every query of the Grafana boards against a
+ * `make check-monitoring`: tests the alert rules with promtool, then runs every query of the Grafana boards and the guides against a
  * Prometheus that scrapes a gateway under load. The gateway reads its objects from a fake API server, because some
  * metrics exist only in a cluster.
  */
@@ -23,10 +23,11 @@ import { DemoGateway } from '../demo/demo-gateway.js';
 import { httpRoute, rule } from '../demo/shop-objects.js';
 import { startTraffic } from '../demo/shop-traffic.js';
 import { Checklist } from '../testing/checklist.js';
+import { checkGuideQueries, startCanary } from './guide-queries.js';
 
 const RULES_FILE = 'config/chart/generated/alert-rules.yaml';
 const TESTS_FILE = 'hack/monitoring/alerts.test.yaml';
-const VARIABLES = { $job: 'gateway', $instance: '.*', $__rate_interval: '1m' };
+const VARIABLES = { $job: 'gateway', $instance: '.*', $namespace: 'default', $__rate_interval: '1m' };
 const DATA_MS = 60_000;
 
 /** Stores an object as a cluster would have it: the endpoint annotation of the standalone mode becomes an EndpointSlice. */
@@ -125,12 +126,16 @@ try {
   const prometheus = spawn('prometheus', flags, { stdio: 'ignore' });
   cleanups.unshift(
     startTraffic(gateway.ports.http),
+    await startCanary(gateway.ports.http, (object) => {
+      put(api, object);
+    }),
     () => prometheus.kill('SIGKILL'),
     () => {
       clearInterval(churn);
     },
   );
   const deadline = performance.now() + DATA_MS;
+  await checkGuideQueries(list, (expression) => query(port, expression), deadline);
   for (const file of globSync('config/components/grafana-dashboards/*.json')) {
     const board: unknown = JSON.parse(readFileSync(file, 'utf8'));
     for (const panel of listAt(board, 'panels')) {

@@ -38,7 +38,10 @@ import { processLimits } from '../shared/util/process/process-limits.js';
 import type { Environment } from './environment/environment.js';
 import type { CachePurger } from '../shared/ir/purge-request.js';
 import { openThreadedPort } from './management-thread/open-threaded-port.js';
+import { uncountedProblems } from '../operations/diagnostics/uncounted-traffic.js';
+import { trafficText } from '../shared/telemetry/traffic-text.js';
 import type { NginxMetrics } from './nginx-metrics/nginx-metrics.js';
+import { writeScrape } from './scrape.js';
 import { PurgeRelay, RELAY_PATH } from './purge-relay.js';
 import { RouteFailovers } from '../operations/diagnostics/route-failovers.js';
 import { RuleFailures } from '../operations/diagnostics/rule-failures.js';
@@ -142,15 +145,18 @@ export function openMetricsPort(
   const metrics = container.get(TOKENS.Metrics);
   const { contentType } = metrics.registry;
   const scrape: Handler = async (_url, { acceptEncoding = '' }) => {
-    const reply = { status: 200, contentType, body: await metrics.text() };
-    if (!nginx) return reply;
+    const parts = [
+      [await metrics.text()],
+      trafficText(container.get(TOKENS.Engine)),
+      ...((await nginx?.texts()) ?? []),
+    ];
     const isCompressed = preferredCodings(acceptEncoding, ['gzip']).length > 0;
-    const headers = isCompressed ? { 'content-encoding': 'gzip' } : {};
     return {
-      ...reply,
-      headers,
+      status: 200,
+      contentType,
+      headers: isCompressed ? { 'content-encoding': 'gzip' } : {},
       body: '',
-      stream: nginx.writeTo.bind(nginx, reply.body, isCompressed),
+      stream: writeScrape.bind(undefined, parts, isCompressed),
     };
   };
   return ManagementServer.listen({
@@ -256,6 +262,7 @@ function createDiagnostics(container: Container, state: ProcessState, firewall: 
       ...state.configurationProblems(),
       ...firewall.problems(),
       ...rules.problems(),
+      ...uncountedProblems(engine),
       ...state.sourceProblems(),
     ],
     failures: () => failures.current(),

@@ -4,9 +4,12 @@ groups:
     rules:
       - alert: TricksterHighErrorRate
         expr: |
-          sum by (namespace, job, route) (rate(trickster_route_requests_total{http_status="5xx"}[5m]))
-            / sum by (namespace, job, route) (rate(trickster_route_requests_total[5m])) > 0.05
-          and sum by (namespace, job, route) (rate(trickster_route_requests_total{http_status="5xx"}[5m])) > 0.1
+          label_join(label_replace(label_replace(
+            sum by (namespace, job, route_namespace, route_kind, route_name) (rate(trickster_route_responses_total{code=~"5.."}[5m]))
+              / sum by (namespace, job, route_namespace, route_kind, route_name) (rate(trickster_route_responses_total[5m])) > 0.05
+            and sum by (namespace, job, route_namespace, route_kind, route_name) (rate(trickster_route_responses_total{code=~"5.."}[5m])) > 0.1,
+            "gateway_namespace", "$1", "namespace", "(.*)"), "namespace", "$1", "route_namespace", "(.+)"),
+            "route", "/", "route_kind", "route_namespace", "route_name")
         for: 5m
         labels:
           severity: critical
@@ -14,7 +17,10 @@ groups:
           summary: "{{ $value | humanizePercentage }} of the requests to {{ $labels.route }} fail with 5xx."
           runbook_url: docs/guides/runbook.md#tricksterhigherrorrate
       - alert: TricksterRouteFailingOver
-        expr: sum by (namespace, job, route, backend) (rate(trickster_route_failovers_total[3m])) > 0
+        expr: |
+          label_replace(label_replace(
+            sum by (namespace, job, route, backend) (rate(trickster_route_failovers_total[3m])) > 0,
+            "gateway_namespace", "$1", "namespace", "(.*)"), "namespace", "$1", "route", "[^/]+/([^/]+)/.*")
         for: 5m
         labels:
           severity: warning
@@ -23,8 +29,10 @@ groups:
           runbook_url: docs/guides/runbook.md#tricksterroutefailingover
       - alert: TricksterCertificateExpiresSoon
         expr: |
-          min by (namespace, job, certificate) (trickster_tls_certificate_expiration_time_seconds) - time()
-            < 14 * 86400 >= 2 * 86400
+          label_replace(label_replace(
+            min by (namespace, job, certificate) (trickster_tls_certificate_expiration_time_seconds) - time()
+              < 14 * 86400 >= 2 * 86400,
+            "gateway_namespace", "$1", "namespace", "(.*)"), "namespace", "$1", "certificate", "([a-z0-9-]+)/.*")
         for: 1h
         labels:
           severity: warning
@@ -33,7 +41,9 @@ groups:
           runbook_url: docs/guides/runbook.md#trickstercertificateexpiressoon
       - alert: TricksterCertificateExpiring
         expr: |
-          min by (namespace, job, certificate) (trickster_tls_certificate_expiration_time_seconds) - time() < 2 * 86400
+          label_replace(label_replace(
+            min by (namespace, job, certificate) (trickster_tls_certificate_expiration_time_seconds) - time() < 2 * 86400,
+            "gateway_namespace", "$1", "namespace", "(.*)"), "namespace", "$1", "certificate", "([a-z0-9-]+)/.*")
         for: 5m
         labels:
           severity: critical
@@ -73,7 +83,10 @@ groups:
           summary: "{{ $value | humanizePercentage }} of the operations on the {{ $labels.provider }} tier of cache {{ $labels.cache_name }} fail."
           runbook_url: docs/guides/runbook.md#trickstercachetiererrors
       - alert: TricksterFirewallFailing
-        expr: sum by (namespace, job, policy) (rate(trickster_waf_requests_total{result=~"failed|skipped"}[5m])) > 0
+        expr: |
+          label_replace(label_replace(
+            sum by (namespace, job, policy) (rate(trickster_waf_requests_total{result=~"failed|skipped"}[5m])) > 0,
+            "gateway_namespace", "$1", "namespace", "(.*)"), "namespace", "$1", "policy", "([a-z0-9-]+)/.*")
         for: 10m
         labels:
           severity: warning

@@ -5,9 +5,10 @@ import type { Server } from '../../shared/ir/listener.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import type { Certificate } from '../../shared/ir/tls.js';
 import { perObject } from '../../shared/util/lazy.js';
-import { headerOf, labelsOf, lineOf } from './exposition.js';
+import { headerOf, labelsOf, lineOf } from '../../shared/telemetry/exposition.js';
+import { PREFIX } from './prefix.js';
 
-const NAME = 'ssl_expire_time_seconds';
+const NAME = `${PREFIX}ssl_expire_time_seconds`;
 
 /** Parsing cannot fail here, because translation has already parsed each certificate that a server uses. */
 const certificateDetails = perObject(({ key, chain }: Certificate) => {
@@ -50,7 +51,7 @@ export function certificateText(
     }
   }
   return (
-    headerOf(NAME, 'gauge', 'Unix time at which the certificate of a host expires') +
+    headerOf({ name: NAME, type: 'gauge', help: 'Unix time at which the certificate of a host expires' }) +
     [...lines.values()].join('')
   );
 }

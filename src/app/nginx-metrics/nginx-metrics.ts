@@ -1,7 +1,3 @@
-import { PassThrough, pipeline, type Writable } from 'node:stream';
-import { setImmediate } from 'node:timers/promises';
-import { createGzip } from 'node:zlib';
-
 import { NGINX_CONTROLLER } from '../../control-plane/ingress/settings.js';
 import { TAKE_NGINX_BATCH } from '../../engine/observability/nginx/nginx-recorder.js';
 import type { WorkerPool } from '../../engine/runtime/workers/worker-pool.js';
@@ -13,13 +9,13 @@ import { waitAtMost } from '../../shared/util/async/wait-at-most.js';
 import { listDifference } from '../../shared/util/collections/differences.js';
 import { fnv1a } from '../../shared/util/hash.js';
 import { replicaName } from '../environment/replica-name.js';
-import { headerOf, labelsOf, lineOf } from './exposition.js';
+import { headerOf, labelsOf, lineOf } from '../../shared/telemetry/exposition.js';
+import { PREFIX } from './prefix.js';
 import { RequestSeries } from './request-series.js';
 import { certificateText } from './certificate-series.js';
 
 /** The interval at which the workers' counts are collected. A scrape also waits at most this long for them. */
 const COLLECT_MS = 1_000;
-const CHUNK_LENGTH = 256 * 1024;
 /** A change in these sections counts as a reload. As in ingress-nginx, a change of endpoints or certificates does not. */
 const RELOAD_SECTIONS = ['virtualHosts', 'routes', 'policies', 'accessControls'] as const;
 
@@ -55,25 +51,13 @@ export class NginxMetrics {
     clearInterval(this.#timer);
   }
 
-  /** A scraper that disconnects ends only its own scrape. zlib compresses in the thread pool. */
-  writeTo(nativeMetrics: string, isCompressed: boolean, output: Writable): void {
-    const encoder = isCompressed ? createGzip({ level: 1 }) : new PassThrough();
-    pipeline(this.#chunks(nativeMetrics), encoder, output, () => undefined);
-  }
-
-  /** Yields to the event loop between chunks, so that a large scrape does not stall the control plane. */
-  async *#chunks(nativeMetrics: string): AsyncGenerator<string> {
+  /** Resolves with the parts of a scrape. */
+  async texts(): Promise<readonly Iterable<string>[]> {
     await waitAtMost(this.#collect(), COLLECT_MS);
-    let chunk =
-      nativeMetrics + (await this.#processText()) + certificateText(this.#configuration, this.#class);
-    for (const text of this.#series.text()) {
-      chunk += text;
-      if (chunk.length < CHUNK_LENGTH) continue;
-      yield chunk;
-      chunk = '';
-      await setImmediate();
-    }
-    yield chunk;
+    return [
+      [await this.#processText(), certificateText(this.#configuration, this.#class)],
+      this.#series.text(),
+    ];
   }
 
   #collect(): Promise<unknown> {
@@ -110,15 +94,30 @@ export class NginxMetrics {
     const isServed = (await reconciled?.get())?.values[0]?.value;
     const { hash, count, seconds } = this.#reload;
     const { user, system } = process.cpuUsage();
-    const text = (type: string, name: string, value: number | undefined, help: string): string =>
-      value === undefined ? '' : headerOf(name, type, help) + lineOf(name, this.#labels, value);
+    const text = (
+      type: 'gauge' | 'counter',
+      name: string,
+      value: number | undefined,
+      help: string,
+    ): string =>
+      value === undefined
+        ? ''
+        : headerOf({ name: PREFIX + name, type, help }) + lineOf(PREFIX + name, this.#labels, value);
     return [
       text('gauge', 'config_hash', hash, 'Hash of the served routes and policies'),
       text('gauge', 'config_last_reload_successful', isServed, '1 if the latest configuration is served'),
       text('gauge', 'config_last_reload_successful_timestamp_seconds', seconds, 'Time of the last change'),
       text('counter', 'success', count, 'Applied changes of routes or policies'),
-      headerOf('nginx_process_connections', 'gauge', 'Open client connections'),
-      lineOf('nginx_process_connections', `${this.#labels},state="active"`, this.#pool.openConnections()),
+      headerOf({
+        name: `${PREFIX}nginx_process_connections`,
+        type: 'gauge',
+        help: 'Open client connections',
+      }),
+      lineOf(
+        `${PREFIX}nginx_process_connections`,
+        `${this.#labels},state="active"`,
+        this.#pool.openConnections(),
+      ),
       text('counter', 'nginx_process_requests_total', this.#requests, 'Requests to all routes'),
       text('counter', 'nginx_process_cpu_seconds_total', (user + system) / 1e6, 'CPU time of the process'),
       text('gauge', 'nginx_process_resident_memory_bytes', process.memoryUsage.rss(), 'Resident memory'),

@@ -9,7 +9,8 @@ import {
 import type { HttpRoute, IngressLocation } from '../../shared/ir/http.js';
 import { OTHERS } from '../../shared/telemetry/row-table.js';
 import { addCount } from '../../shared/util/collections/collections.js';
-import { headerOf, labelsOf, lineOf } from './exposition.js';
+import { headerOf, histogramOf, labelsOf, lineOf } from '../../shared/telemetry/exposition.js';
+import { PREFIX } from './prefix.js';
 
 /**
  * Histograms make a scrape large, so only the first label sets have them. Label sets beyond this limit have only the
@@ -70,13 +71,13 @@ export class RequestSeries {
 
   *text(): Generator<string> {
     const series = [...this.#rows.values()].flatMap((rows) => [...rows]);
-    yield headerOf('requests', 'counter', 'Requests to Ingresses');
+    yield headerOf({ name: `${PREFIX}requests`, type: 'counter', help: 'Requests to Ingresses' });
     for (const [labels, row] of series)
-      yield lineOf('requests', labels, countOf(row, HISTOGRAMS.request_duration_seconds));
+      yield lineOf(`${PREFIX}requests`, labels, countOf(row, HISTOGRAMS.request_duration_seconds));
     for (const [name, histogram] of Object.entries(HISTOGRAMS)) {
-      yield headerOf(name, 'histogram', histogram.help);
+      yield headerOf({ name: PREFIX + name, type: 'histogram', help: histogram.help });
       for (const [labels, row] of series)
-        if (row.length === ROW_LENGTH) yield histogramText(name, labels, row, histogram);
+        if (row.length === ROW_LENGTH) yield histogramText(PREFIX + name, labels, row, histogram);
     }
   }
 
@@ -113,13 +114,11 @@ function countOf(row: Float64Array, { offset, bounds }: Histogram): number {
 
 /** A histogram without observations has no series, as in ingress-nginx. */
 function histogramText(name: string, labels: string, row: Float64Array, histogram: Histogram): string {
+  if (countOf(row, histogram) === 0) return '';
   const { offset, bounds } = histogram;
-  let text = '';
-  let count = 0;
-  for (let bucket = 0; bucket <= bounds.length; bucket++) {
-    count += row[offset + bucket] ?? 0;
-    text += lineOf(`${name}_bucket`, `${labels},le="${bounds[bucket] ?? '+Inf'}"`, count);
-  }
-  text += lineOf(`${name}_sum`, labels, row[offset + bounds.length + 1] ?? 0);
-  return count === 0 ? '' : text + lineOf(`${name}_count`, labels, count);
+  return histogramOf(name, labels, {
+    bounds,
+    buckets: row.subarray(offset),
+    sum: row[offset + bounds.length + 1] ?? 0,
+  });
 }

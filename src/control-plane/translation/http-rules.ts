@@ -176,14 +176,18 @@ function refuse(rule: RuleBase, fault: RuleFault, { regexProblem }: RuleFeatures
 }
 
 function toBackend(
-  { weight, backend, filters, retryBudget }: BackendNode,
+  { weight, backend, filters, retryBudget, unresolved }: BackendNode,
   name: UpstreamNames['http'],
   upstreams: UpstreamNames,
 ): ir.WeightedBackend {
   const common = { weight, filters: toFilters(filters, upstreams) };
   return 'target' in backend
     ? { ...common, upstream: name(backend.target), ...(retryBudget && { retryBudget }) }
-    : { ...common, refusal: { status: 500, reason: backend.problem.message } };
+    : {
+        ...common,
+        refusal: { status: 500, reason: backend.problem.message },
+        ...(unresolved !== undefined && { unresolved }),
+      };
 }
 
 /** Those of the backend's Service, or of the rule. The rule's send timeout is among its timeouts, and needs no upstream of its own. */

@@ -2,7 +2,6 @@ import type { Registry } from 'prom-client';
 
 import type { MessageBus } from '../../engine/base/threads/message-bus.js';
 import { FAILOVERS } from '../../engine/runtime/data-plane/failover-watch.js';
-import { splitRouteKey } from '../../shared/formats/object-keys.js';
 import { backendNameOf } from '../../shared/ir/upstream.js';
 import type { Logger } from '../../shared/telemetry/logger.js';
 import { METRICS } from '../../shared/telemetry/metrics-catalog.js';
@@ -30,7 +29,7 @@ export class RouteFailovers {
     this.#now = now;
     bus.subscribe(FAILOVERS, (batch) => {
       for (const { route, upstream, count } of batch) {
-        const labels = { route: splitRouteKey(route).route, backend: backendNameOf(upstream) };
+        const labels = { route: routeId(route), backend: backendNameOf(upstream) };
         const key = `${labels.route} ${labels.backend}`;
         const known = this.#failovers.get(key);
         if (!known || !this.#isRecent(known))

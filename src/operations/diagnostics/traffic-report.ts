@@ -24,7 +24,7 @@ const WITHOUT_REQUEST: readonly CacheStatus[] = ['hit', 'nchit', 'proxy-hit'];
 const WITHOUT_BODY: readonly CacheStatus[] = [...WITHOUT_REQUEST, 'rhit'];
 
 /** Of all listeners, since the process started. */
-export function trafficTotals(source: TrafficSource): TrafficTotals {
+export function trafficTotals(source: Pick<TrafficSource, 'blocks' | 'rows'>): TrafficTotals {
   const blocks = source.blocks();
   const rows = [...source.rows('listeners').values()].flatMap((row) =>
     blocks.map((block) => block.readListener(row)),
@@ -52,8 +52,10 @@ export function trafficReport(
   queues: readonly QueueState[],
   atMs: number,
 ): TrafficReport {
+  const uncounted = new Set([...source.uncounted('routes')].map(routeId));
   return {
     atMs,
+    ...(uncounted.size > 0 && { uncountedRoutes: [...uncounted] }),
     routes: trafficOf(source, 'routes', routeId),
     backends: trafficOf(source, 'backends', backendId),
     queues: queues.map(({ backend, limit, active, waiting, results }) => ({

@@ -141,6 +141,8 @@ export interface WeightedBackend {
   readonly upstream?: string;
   /** Given instead of `upstream`. */
   readonly refusal?: Refusal | { readonly status: 404; readonly reason: string };
+  /** With `refusal`: what the invalid reference names, such as `Service/shop/cart/80`, for the metrics. */
+  readonly unresolved?: string;
   /** Filters of this backendRef, applied after the rule's. */
   readonly filters: readonly HttpFilter[];
   /** Key into `ProxyConfiguration.policies`: the effective policy of this backend. */

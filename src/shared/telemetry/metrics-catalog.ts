@@ -63,6 +63,18 @@ export const METRICS = {
     ['route', 'gateway', 'http_status'],
     'Completed requests, by route and status class',
   ),
+  routeResponses: metric(
+    'counter',
+    'route_responses_total',
+    ['route_namespace', 'route_kind', 'route_name', 'backend', 'code'],
+    'Completed requests, by route object, chosen backend and status code',
+  ),
+  routeResponseDuration: metric(
+    'histogram',
+    'route_response_duration_seconds',
+    ['route_namespace', 'route_kind', 'route_name', 'backend'],
+    'Time from the end of the request headers to the last byte of the response, by chosen backend',
+  ),
   routeGrpcCalls: metric(
     'counter',
     'route_grpc_calls_total',

@@ -14,6 +14,7 @@ import {
   UPSTREAM_POISONED_TOTAL,
   UPSTREAM_RETRIES_TOTAL,
 } from './engine-counters.js';
+import { RESPONSE_BYTES, ResponseCounters, statusClassOf } from './response-counters.js';
 
 /** Upper bounds in seconds of the request duration histogram; the last bucket is +Inf. */
 export const DURATION_BUCKETS: readonly number[] = [0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5, 10, 20];
@@ -23,12 +24,16 @@ export const DURATION_BUCKETS: readonly number[] = [0.001, 0.005, 0.01, 0.05, 0.
  * when metrics are scraped. Nothing is sent and nothing is locked: each worker writes a block of its own.
  *
  * A block is a row of process-wide fields, then rows for listeners (sockets), routes and backends. The main thread gives
- * them out (`RowTable`).
+ * them out (`RowTable`). The rows of `ResponseCounters` follow. A row takes resident memory only once it is written.
  */
-export const MAX_LISTENERS = 1024;
-export const MAX_ROUTES = 1024;
-export const MAX_BACKENDS = 1024;
-const ROWS = MAX_LISTENERS + MAX_ROUTES + MAX_BACKENDS;
+export const MAX_LISTENERS = 1023;
+export const MAX_ROUTES = 10_000;
+export const MAX_BACKENDS = 20_000;
+// Each table has one more row, which the objects beyond its limit share.
+export const LISTENER_ROWS = MAX_LISTENERS + 1;
+export const ROUTE_ROWS = MAX_ROUTES + 1;
+export const BACKEND_ROWS = MAX_BACKENDS + 1;
+const ROWS = LISTENER_ROWS + ROUTE_ROWS + BACKEND_ROWS;
 
 /** Values of the label `cache_status`, named as Trickster names them. */
 export const CACHE_STATUSES = [
@@ -109,7 +114,7 @@ const LEVELS = [UPSTREAM_CONNECTIONS_ACTIVE, TUNNELS_ACTIVE];
 export type WorkerField = Exclude<keyof typeof WORKER_LAYOUT, 'cacheResults' | 'cacheBytes'>;
 type ConnectionField = 'connectionsAccepted' | 'connectionsRefused' | 'handshakesFailed';
 
-const BLOCK_BYTES = (WORKER_ROW + ROWS * LISTENER_ROW) * Float64Array.BYTES_PER_ELEMENT;
+const ROWS_BYTES = (WORKER_ROW + ROWS * LISTENER_ROW) * Float64Array.BYTES_PER_ELEMENT;
 
 export interface ByteCounts {
   readonly received: number;
@@ -119,26 +124,28 @@ export interface ByteCounts {
 /** One worker's block. */
 export class TrafficCounters {
   readonly memory: SharedArrayBuffer;
+  readonly responses: ResponseCounters;
   readonly #slots: Float64Array;
   /** The same memory, for the one number that workers decide by together: connections that are open. */
   readonly #integers: Int32Array;
 
   /** Without `memory` a new block is made; with it, another thread's is looked at. */
-  constructor(memory: SharedArrayBuffer = new SharedArrayBuffer(BLOCK_BYTES)) {
+  constructor(memory: SharedArrayBuffer = new SharedArrayBuffer(ROWS_BYTES + RESPONSE_BYTES)) {
     this.memory = memory;
+    this.responses = new ResponseCounters(memory, ROWS_BYTES);
     this.#slots = new Float64Array(memory);
     this.#integers = new Int32Array(memory);
   }
 
   /**
-   * Counts one completed request. `status` is 100 to 599. `durationMs` runs from the end of the request
+   * Counts one completed request. `durationMs` runs from the end of the request
    * headers to the last byte of the response.
    */
   countRequest(row: number, status: number, durationMs: number, bytes: ByteCounts): void {
     const slots = this.#slots;
     const base = WORKER_ROW + row * LISTENER_ROW;
     const seconds = durationMs / 1000;
-    increase(slots, base + LISTENER_LAYOUT.responses + ((status / 100) | 0) - 1, 1);
+    increase(slots, base + LISTENER_LAYOUT.responses + statusClassOf(status) - 1, 1);
     increase(slots, base + LISTENER_LAYOUT.bytesReceived, bytes.received);
     increase(slots, base + LISTENER_LAYOUT.bytesSent, bytes.sent);
     increase(slots, base + LISTENER_LAYOUT.durationSum, seconds);
@@ -155,7 +162,7 @@ export class TrafficCounters {
     for (const cell of LEVELS) this.#slots[cell] = 0;
     this.set('heapUsedBytes', 0);
     this.set('heapBytes', 0);
-    for (let row = 0; row < MAX_LISTENERS; row += 1) {
+    for (let row = 0; row < LISTENER_ROWS; row += 1) {
       this.#slots[WORKER_ROW + row * LISTENER_ROW + LISTENER_LAYOUT.connectionsActive] = 0;
     }
   }
@@ -248,6 +255,11 @@ export class TrafficCounters {
   readRouteCacheResult(row: number, status: CacheStatus): number {
     const base = WORKER_ROW + row * LISTENER_ROW + LISTENER_LAYOUT.cacheResults;
     return this.#slots[base + CACHE_STATUSES.indexOf(status)] ?? 0;
+  }
+
+  /** @param statusClass 1 to 5. */
+  readResponses(row: number, statusClass: number): number {
+    return this.#slots[WORKER_ROW + row * LISTENER_ROW + LISTENER_LAYOUT.responses + statusClass - 1] ?? 0;
   }
 
   /** Whether a request was counted in the row. */

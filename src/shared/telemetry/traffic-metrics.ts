@@ -1,54 +1,40 @@
-import { Histogram, type Registry } from 'prom-client';
+import type { Registry } from 'prom-client';
 
-import { splitRouteKey } from '../formats/object-keys.js';
-import { GRPC_CODES } from '../formats/http/grpc-status.js';
 import { CAUSE_IDS } from '../causes/causes.js';
 import { sum } from '../util/collections/collections.js';
 import {
   CACHE_STATUSES,
-  DURATION_BUCKETS,
   type ListenerCounts,
   type TrafficCounters,
   type WorkerField,
 } from './traffic-counters.js';
 import { METRICS, type MetricDescription } from './metrics-catalog.js';
-import { metricOptions } from './metrics.js';
 import { registerAtScrape, type Series } from './scraped-metric.js';
 
-export type CountedKind = 'listeners' | 'routes' | 'backends';
+export type CountedKind = 'listeners' | 'routes' | 'backends' | 'routeBackends';
 
 /** The source of the numbers: the block of every worker, including dead ones, and the owner of each row. */
 export interface TrafficSource {
   blocks(): readonly TrafficCounters[];
   /** Key of the listener, route or backend → row. */
   rows(of: CountedKind): ReadonlyMap<string, number>;
+  /** The keys beyond the limit, which share the row `other`. */
+  uncounted(of: CountedKind): ReadonlySet<string>;
 }
 
-/** Publishes the workers' counters; they are read when metrics are scraped and never copied before. */
+/** Publishes the workers' counters; they are read when metrics are scraped and never copied before. See also `trafficText`. */
 export function registerTraffic(registry: Registry, source: TrafficSource): void {
-  // A route or backend without requests needs no series.
-  const rows = (of: CountedKind): [string, number][] => {
-    const blocks = source.blocks();
-    return [...source.rows(of)].filter(
-      ([, row]) => of === 'listeners' || blocks.some((block) => block.hasResponded(row)),
-    );
-  };
-  const counts = (of: CountedKind): [string, ListenerCounts[]][] =>
-    rows(of).map(([name, row]) => [name, source.blocks().map((block) => block.readListener(row))]);
-  // What follows a `~` stands for the settings of a backend: with others it is the same one.
-  const backends = (): [string, ListenerCounts[]][] =>
-    [...Map.groupBy(counts('backends'), ([name]) => name.split('~')[0] ?? '')].map(([name, all]) => [
+  const listeners = (): [string, ListenerCounts[]][] =>
+    [...source.rows('listeners')].map(([name, row]) => [
       name,
-      all.flatMap(([, blocks]) => blocks),
+      source.blocks().map((block) => block.readListener(row)),
     ]);
-  const listeners = (): [string, ListenerCounts[]][] => counts('listeners');
   const perListener = (description: MetricDescription, read: (counts: ListenerCounts) => number): void => {
     registerAtScrape(registry, description, () =>
       listeners().map(([listener, counts]) => ({ labels: { listener }, value: sum(counts.map(read)) })),
     );
   };
 
-  registerAtScrape(registry, METRICS.frontendRequests, () => listeners().flatMap(responseSeries(byListener)));
   perListener(METRICS.frontendWrittenBytes, ({ bytesSent }) => bytesSent);
   perListener(METRICS.frontendReadBytes, ({ bytesReceived }) => bytesReceived);
   perListener(METRICS.acceptedConnections, ({ connectionsAccepted }) => connectionsAccepted);
@@ -59,30 +45,6 @@ export function registerTraffic(registry: Registry, source: TrafficSource): void
   registerWorkers(registry, source);
   registerSeriesChecks(registry, source);
   registerOutcomes(registry, source);
-  registerDurations(registry, METRICS.frontendDuration, { labels: byListener, counts: listeners });
-
-  registerAtScrape(registry, METRICS.routeRequests, () =>
-    counts('routes').flatMap(responseSeries(byRoute)).filter(isCounted),
-  );
-  registerDurations(registry, METRICS.routeDuration, {
-    labels: byRoute,
-    counts: () => counts('routes'),
-  });
-  registerAtScrape(registry, METRICS.cacheRequests, () =>
-    rows('routes')
-      .flatMap(([name, row]) => cacheSeries(name, row, source))
-      .filter(isCounted),
-  );
-  registerAtScrape(registry, METRICS.routeGrpcCalls, () =>
-    rows('routes').flatMap(([name, row]) => grpcSeries(name, row, source)),
-  );
-  registerAtScrape(registry, METRICS.backendRequests, () =>
-    backends().flatMap(responseSeries(byBackend)).filter(isCounted),
-  );
-  registerDurations(registry, METRICS.backendDuration, {
-    labels: byBackend,
-    counts: backends,
-  });
 }
 
 function registerOutcomes(registry: Registry, source: TrafficSource): void {
@@ -149,91 +111,6 @@ function takeDelay(block: TrafficCounters): number {
 
 function isCounted({ value }: Series): boolean {
   return value > 0;
-}
-
-type Labels = Readonly<Record<string, string>>;
-
-const byListener = (listener: string): Labels => ({ listener });
-const byBackend = (backend: string): Labels => ({ backend });
-
-/** `HTTPRoute/shop/cart@Gateway/infra/edge`: a route is counted for each Gateway that serves it. */
-function byRoute(name: string): Labels {
-  const { route, gateway } = splitRouteKey(name);
-  return { route, gateway: gateway.slice('Gateway/'.length) };
-}
-
-function cacheSeries(name: string, row: number, source: TrafficSource): Series[] {
-  return CACHE_STATUSES.map((status) => ({
-    labels: { ...byRoute(name), cache_status: status },
-    value: sum(source.blocks().map((block) => block.readRouteCacheResult(row, status))),
-  }));
-}
-
-function grpcSeries(name: string, row: number, source: TrafficSource): Series[] {
-  const blocks = source.blocks();
-  return GRPC_CODES.flatMap((status, code) => {
-    const value = sum(blocks.map((block) => block.readGrpcStatus(row, code)));
-    return value > 0 ? [{ labels: { ...byRoute(name), grpc_status: status }, value }] : [];
-  });
-}
-
-function responseSeries(labels: (name: string) => Labels): (counted: [string, ListenerCounts[]]) => Series[] {
-  return ([name, counts]) =>
-    [1, 2, 3, 4, 5].map((statusClass) => ({
-      labels: { ...labels(name), http_status: `${String(statusClass)}xx` },
-      value: sum(counts.map(({ responses }) => responses[statusClass - 1] ?? 0)),
-    }));
-}
-
-/** A histogram whose buckets were filled elsewhere. */
-class CountedHistogram extends Histogram {
-  readonly #description: MetricDescription;
-  readonly #series: () => readonly NamedSeries[];
-
-  constructor(registry: Registry, description: MetricDescription, series: () => readonly NamedSeries[]) {
-    super(metricOptions(description, registry));
-    this.#description = description;
-    this.#series = series;
-  }
-
-  /** The registry calls this method, but prom-client's type declaration omits it. */
-  getForPromString(): Promise<object> {
-    const { name, help, type } = this.#description;
-    return Promise.resolve({ name, help, type, values: this.#series(), aggregator: 'sum' });
-  }
-}
-
-interface NamedSeries extends Series {
-  readonly metricName: string;
-}
-
-interface CountedBy {
-  readonly labels: (name: string) => Labels;
-  readonly counts: () => readonly [string, ListenerCounts[]][];
-}
-
-function registerDurations(
-  registry: Registry,
-  description: MetricDescription,
-  { labels, counts }: CountedBy,
-): void {
-  new CountedHistogram(registry, description, () =>
-    counts().flatMap(([counted, blocks]) => durationSeries(description.name, labels(counted), blocks)),
-  );
-}
-
-function durationSeries(name: string, labels: Labels, counts: readonly ListenerCounts[]): NamedSeries[] {
-  const bounds = [...DURATION_BUCKETS.map(String), '+Inf'];
-  let cumulative = 0;
-  const buckets = bounds.map((le, index) => {
-    cumulative += sum(counts.map(({ durationBuckets }) => durationBuckets[index] ?? 0));
-    return { metricName: `${name}_bucket`, labels: { ...labels, le }, value: cumulative };
-  });
-  return [
-    ...buckets,
-    { metricName: `${name}_sum`, labels, value: sum(counts.map((c) => c.durationSum)) },
-    { metricName: `${name}_count`, labels, value: cumulative },
-  ];
 }
 
 const SERIES_CHECK_LABELS = [

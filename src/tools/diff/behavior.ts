@@ -407,6 +407,7 @@ const EXPLAINED_OF_BACKEND: readonly (keyof WeightedBackend)[] = [
   'weight',
   'upstream',
   'refusal',
+  'unresolved',
   'filters',
   'policy',
 ];

@@ -62,6 +62,7 @@ configuration:
               refusal:
                 status: 500
                 reason: "spec.rules[0].backendRefs[1]: Service infra/ghost does not exist"
+              unresolved: Service/infra/ghost/80
           timeouts:
             requestMs: 2000
   upstreams:

@@ -97,6 +97,7 @@ configuration:
               refusal:
                 status: 500
                 reason: "spec.rules[0].backendRefs[0]: Service shop/missing does not exist"
+              unresolved: Service/shop/missing/80
           timeouts: {}
     - key: HTTPRoute/shop/ingress:web:2@Gateway/ingress:/trickster
       kind: HTTPRoute
@@ -118,6 +119,7 @@ configuration:
               refusal:
                 status: 500
                 reason: 'spec.rules[0].backendRefs[0]: Bucket of group "k8s.example.com" is not a supported backend; use a core Service or an XBackend'
+              unresolved: Bucket/shop/icons
           timeouts: {}
     - key: HTTPRoute/shop/ingress:web@Gateway/ingress:/trickster
       kind: HTTPRoute

@@ -207,6 +207,7 @@ configuration:
               refusal:
                 status: 500
                 reason: "spec.rules[5].backendRefs[0]: no ReferenceGrant in namespace other permits Service other/lent"
+              unresolved: Service/other/lent/80
           timeouts: {}
           policy: proxy-2c03x3jh3vf1d8n29luesj
         - index: 6

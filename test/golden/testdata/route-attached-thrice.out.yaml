@@ -58,6 +58,7 @@ configuration:
               refusal:
                 status: 500
                 reason: "spec.rules[0].backendRefs[0]: Service team-a/ghost does not exist"
+              unresolved: Service/team-a/ghost/80
           timeouts: {}
     - key: HTTPRoute/team-a/thrice@Gateway/infra/edge2
       kind: HTTPRoute
@@ -79,6 +80,7 @@ configuration:
               refusal:
                 status: 500
                 reason: "spec.rules[0].backendRefs[0]: Service team-a/ghost does not exist"
+              unresolved: Service/team-a/ghost/80
           timeouts: {}
 statuses:
   - object: Gateway infra/edge

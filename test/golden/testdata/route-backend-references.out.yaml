@@ -52,6 +52,7 @@ configuration:
               refusal:
                 status: 500
                 reason: "spec.rules[0].backendRefs[1]: Service infra/ghost does not exist"
+              unresolved: Service/infra/ghost/80
           timeouts: {}
         - index: 1
           matches:
@@ -67,6 +68,7 @@ configuration:
               refusal:
                 status: 500
                 reason: 'spec.rules[1].backendRefs[0]: Widget of group "example.net" is not a supported backend; use a core Service or an XBackend'
+              unresolved: Widget/infra/v1
           timeouts: {}
         - index: 2
           matches:
@@ -82,6 +84,7 @@ configuration:
               refusal:
                 status: 500
                 reason: 'spec.rules[2].backendRefs[0]: ServiceImport of group "multicluster.x-k8s.io" is not a supported backend; use a core Service or an XBackend'
+              unresolved: ServiceImport/infra/v1
           timeouts: {}
         - index: 3
           matches:
@@ -97,6 +100,7 @@ configuration:
               refusal:
                 status: 500
                 reason: "spec.rules[3].backendRefs[0]: Service infra/v1 has no port 81"
+              unresolved: Service/infra/v1/81
           timeouts: {}
         - index: 4
           matches:
@@ -112,6 +116,7 @@ configuration:
               refusal:
                 status: 500
                 reason: "spec.rules[4].backendRefs[0]: no ReferenceGrant in namespace web permits Service web/v1"
+              unresolved: Service/web/v1/80
           timeouts: {}
         - index: 5
           matches:
@@ -127,6 +132,7 @@ configuration:
               refusal:
                 status: 500
                 reason: "spec.rules[5].backendRefs[0]: no ReferenceGrant in namespace web permits Widget web/ghost"
+              unresolved: Widget/web/ghost
           timeouts: {}
         - index: 6
           matches:
@@ -142,6 +148,7 @@ configuration:
               refusal:
                 status: 500
                 reason: "spec.rules[6].backendRefs[0]: Service infra/external is of type ExternalName, which is off by default: set kubernetes.external_names: true"
+              unresolved: Service/infra/external/80
           timeouts: {}
         - index: 7
           matches:
@@ -186,6 +193,7 @@ configuration:
               refusal:
                 status: 500
                 reason: "spec.rules[0].backendRefs[0]: no ReferenceGrant in namespace web permits Service web/v1"
+              unresolved: Service/web/v1/80
           timeouts: {}
     - key: HTTPRoute/infra/kind-only@Gateway/infra/edge
       kind: HTTPRoute
@@ -207,6 +215,7 @@ configuration:
               refusal:
                 status: 500
                 reason: 'spec.rules[0].backendRefs[0]: Widget of group "example.net" is not a supported backend; use a core Service or an XBackend'
+              unresolved: Widget/infra/v1
           timeouts: {}
   upstreams:
     - key: Service/infra/v1/80

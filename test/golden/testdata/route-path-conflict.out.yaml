@@ -129,6 +129,7 @@ configuration:
               refusal:
                 status: 500
                 reason: "spec.rules[0].backendRefs[0]: Service infra/web does not exist"
+              unresolved: Service/infra/web/80
           timeouts: {}
         - index: 1
           matches:
@@ -149,6 +150,7 @@ configuration:
               refusal:
                 status: 500
                 reason: "spec.rules[1].backendRefs[0]: Service infra/web does not exist"
+              unresolved: Service/infra/web/80
           timeouts: {}
 statuses:
   - object: Gateway infra/edge

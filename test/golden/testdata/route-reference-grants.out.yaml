@@ -59,6 +59,7 @@ configuration:
               refusal:
                 status: 500
                 reason: "spec.rules[0].backendRefs[0]: no ReferenceGrant in namespace http-only permits Service http-only/v1"
+              unresolved: Service/http-only/v1/80
           timeouts: {}
     - key: HTTPRoute/infra/mirror@Gateway/infra/edge
       kind: HTTPRoute
@@ -144,6 +145,7 @@ configuration:
               refusal:
                 status: 500
                 reason: "spec.rules[0].backendRefs[0]: no ReferenceGrant in namespace http-only permits Service http-only/v2"
+              unresolved: Service/http-only/v2/80
           timeouts: {}
   upstreams:
     - key: Service/http-only/v1/80

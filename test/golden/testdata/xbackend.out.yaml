@@ -112,6 +112,7 @@ configuration:
               refusal:
                 status: 500
                 reason: "spec.rules[5].backendRefs[0]: XBackend bank/foreign is not in namespace shop"
+              unresolved: XBackend/bank/foreign
           timeouts: {}
   upstreams:
     - key: XBackend/shop/external/h2c

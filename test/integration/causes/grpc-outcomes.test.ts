@@ -195,11 +195,18 @@ describe('the outcome of a gRPC call', function () {
   it('fires the shipped alert if the backend is down or returns server errors [extended]', async function () {
     if (spawnSync('promtool', ['--version']).error) skipWithout(this, 'promtool');
     // The series that the gateway has published, each continued with one call a second.
-    const series = (await gateway.scrape()).match(/^trickster_route_requests_total\S+GRPCRoute\S+/gm) ?? [];
+    const series = (await gateway.scrape()).match(/^trickster_route_responses_total\S+GRPCRoute\S+/gm) ?? [];
     const alerts = Object.entries(ROUTES)
       .filter(([, { counted }]) => counted === '5xx')
       .map(([name]) => ({
-        exp_labels: { severity: 'critical', route: `GRPCRoute/shop/${name}` },
+        exp_labels: {
+          severity: 'critical',
+          namespace: 'shop',
+          route: `GRPCRoute/shop/${name}`,
+          route_namespace: 'shop',
+          route_kind: 'GRPCRoute',
+          route_name: name,
+        },
         exp_annotations: {
           summary: `100% of the requests to GRPCRoute/shop/${name} fail with 5xx.`,
           runbook_url: 'docs/guides/runbook.md#tricksterhigherrorrate',

@@ -2,6 +2,7 @@ import { expect } from 'chai';
 import { Registry } from 'prom-client';
 
 import { registerTraffic } from '../../../src/shared/telemetry/traffic-metrics.js';
+import { trafficText } from '../../../src/shared/telemetry/traffic-text.js';
 import { CachingPool } from '../../support/engine/caching-pool.js';
 import { modelPrometheus } from '../../support/engine/model-prometheus.js';
 import { until } from '../../support/until.js';
@@ -44,6 +45,8 @@ describe('metrics of time series', function () {
       return expected.every((line) => lines.includes(line));
     });
     // The second fetch is the cache's own.
-    await until(async () => /^trickster_backend_requests_total\{.*2xx"\} 2$/m.test(await registry.metrics()));
+    await until(() =>
+      /^trickster_backend_requests_total\{.*2xx"\} 2$/m.test([...trafficText(pool.pool)].join('')),
+    );
   });
 });

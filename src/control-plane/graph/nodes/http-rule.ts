@@ -32,6 +32,8 @@ export interface FilterNode {
 export interface BackendNode {
   /** As the backendRef has it. */
   readonly name: string;
+  /** Set if the reference has no target: `Service/namespace/name/port`. */
+  readonly unresolved?: string;
   readonly weight: number;
   readonly backend: ResolvedBackend;
   readonly filters: readonly FilterNode[];

@@ -58,10 +58,15 @@ export function resolveBackends(
 ): readonly BackendNode[] {
   return refs.map((ref, index) => {
     const from = { ...owner, field: `${owner.field}.backendRefs[${index}]` };
+    const backend = resolveBackend(ref, from, scope);
+    const port = ref.kind === 'Service' && ref.port !== undefined ? `/${ref.port}` : '';
     return {
       name: ref.name,
+      ...(!('target' in backend) && {
+        unresolved: `${ref.kind}/${ref.namespace ?? owner.namespace}/${ref.name}${port}`,
+      }),
       weight: ref.weight,
-      backend: resolveBackend(ref, from, scope),
+      backend,
       filters: resolveFilters(ref.filters ?? [], from, scope),
     };
   });

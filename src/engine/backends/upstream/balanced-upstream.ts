@@ -1,5 +1,11 @@
 import { toExactLength } from '../../../shared/util/collections/collections.js';
-import { isReady, isWatched, type UpstreamEndpoint, type Upstream } from '../../../shared/ir/upstream.js';
+import {
+  backendPortOf,
+  isReady,
+  isWatched,
+  type UpstreamEndpoint,
+  type Upstream,
+} from '../../../shared/ir/upstream.js';
 import type {
   BalancingSubject,
   EndpointConnector,
@@ -49,6 +55,7 @@ export class BalancedUpstream<C extends Connector = EndpointConnector>
   implements EndpointSource<C>, FailoverTarget
 {
   readonly key: string;
+  readonly backendPort: string;
   isRemoved = false;
   endpointCount = 0;
   hasReadyEndpoint = false;
@@ -70,6 +77,7 @@ export class BalancedUpstream<C extends Connector = EndpointConnector>
   constructor(state: UpstreamState, create: ConnectorFactory<C>, states: EndpointStates) {
     const { upstream } = state;
     this.key = upstream.key;
+    this.backendPort = backendPortOf(upstream.key);
     this.#create = create;
     this.#state = state;
     this.#states = states;

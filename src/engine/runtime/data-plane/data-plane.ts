@@ -48,7 +48,7 @@ import { RequestTail } from './request-tail.js';
 import { Revisions } from './revisions.js';
 import { StreamPlane } from './stream-plane.js';
 import { ThreadCaches } from './thread-caches.js';
-import { TrafficObserver } from './traffic-observer.js';
+import { type CounterRow, TrafficObserver } from './traffic-observer.js';
 import { RuleWatch } from './rule-watch.js';
 
 /** How often a draining worker checks whether all clients have disconnected, in ms. */
@@ -178,11 +178,7 @@ export class DataPlane {
    * @param parts the parts of the delta, see `splitDelta`.
    * @param rows the counter rows for new listeners, routes and upstreams.
    */
-  prepare(
-    number: number,
-    parts: readonly ConfigurationDelta[],
-    rows: readonly (readonly [string, number])[],
-  ): Promise<void> {
+  prepare(number: number, parts: readonly ConfigurationDelta[], rows: readonly CounterRow[]): Promise<void> {
     this.#observer.follow(parts, rows);
     return doInBatches(this.#revisions.prepare(number, parts));
   }

@@ -130,6 +130,7 @@ export class RuleCompiler {
         weight: 1,
         upstream,
         refusal: undefined,
+        unresolved: undefined,
         ...NO_FILTERS,
         ownResponseSteps: NO_FILTERS.responseSteps,
         awaitHeadMs: undefined,
@@ -261,6 +262,7 @@ function compileBackend(
   return {
     weight: backend.weight,
     ...destinationOf(backend, services),
+    unresolved: backend.unresolved,
     requestSteps: joined(
       isUnmatched(backend)
         ? [UNMATCHED_PATH]

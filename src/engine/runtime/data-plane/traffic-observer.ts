@@ -30,8 +30,8 @@ interface Watches {
   readonly nginx?: NginxRecorder | undefined;
 }
 
-/** The row of a name that the main thread assigned none. Nothing is counted for it. */
-const NO_ROW = -1;
+/** The row of a listener, route or upstream, by its key. A route also has a row for each backend, and for `''`. */
+export type CounterRow = readonly [key: string, row: number, ofBackends?: ReadonlyMap<string, number>];
 
 /** No metric has the bytes of a backend. */
 const NO_BYTES = { received: 0, sent: 0 };
@@ -41,6 +41,14 @@ const CLIENT_CLOSED = 499;
 function countedStatusOf({ grpc, status }: ExchangeRecord): number {
   if (grpc && status === 200) return grpc.httpStatus;
   return status === 0 ? CLIENT_CLOSED : status;
+}
+
+/** A snippet can choose a backend that the route does not list, and a request can outlast its backend. */
+function pairRowOf(
+  rows: ReadonlyMap<string, number>,
+  backend: ExchangeRecord['backend'],
+): number | undefined {
+  return rows.get(backend?.upstream?.backendPort ?? backend?.unresolved ?? '') ?? rows.get('');
 }
 
 /** Counts every exchange in shared memory, and hands it to the access log when there is one. */
@@ -57,11 +65,12 @@ export class TrafficObserver implements ExchangeObserver {
   readonly #tail: RequestTail;
   #accessLog: AccessLog | undefined;
   readonly #rows = new Map<string, number>();
+  readonly #routes = new Map<string, CounterRow>();
   /** Requests of one listener often follow each other. */
   #lastListener = '';
   #lastRow = 0;
   #lastRoute = '';
-  #lastRouteRow = 0;
+  #lastRouteRows: CounterRow | undefined;
   /** Reused: one object less for each request. */
   readonly #bytes = { received: 0, sent: 0 };
 
@@ -92,10 +101,16 @@ export class TrafficObserver implements ExchangeObserver {
    * Drops removed routes and upstreams. A listener keeps its row for its remaining connections.
    * @param rows the rows of new listeners, routes and upstreams, by key.
    */
-  follow(parts: readonly ConfigurationDelta[], rows: readonly (readonly [string, number])[]): void {
-    for (const section of parts.flatMap(({ routes, upstreams }) => [routes, upstreams]))
-      for (const name of section?.removals ?? []) this.#rows.delete(name);
-    for (const [name, row] of rows) this.#rows.set(name, row);
+  follow(parts: readonly ConfigurationDelta[], rows: readonly CounterRow[]): void {
+    for (const { routes, upstreams } of parts) {
+      for (const key of routes?.removals ?? []) this.#routes.delete(key);
+      for (const key of upstreams?.removals ?? []) this.#rows.delete(key);
+    }
+    for (const assigned of rows) {
+      const [key, row, ofBackends] = assigned;
+      if (ofBackends) this.#routes.set(key, assigned);
+      else this.#rows.set(key, row);
+    }
     this.#lastListener = '';
     this.#lastRoute = '';
   }
@@ -170,14 +185,20 @@ export class TrafficObserver implements ExchangeObserver {
   #countRoute(record: ExchangeRecord, route: string, status: number): void {
     if (route !== this.#lastRoute) {
       this.#lastRoute = route;
-      this.#lastRouteRow = this.#rows.get(route) ?? NO_ROW;
+      this.#lastRouteRows = this.#routes.get(route);
     }
+    const rows = this.#lastRouteRows;
+    if (!rows) return;
+    // Destructuring would create an iterator.
+    const row = rows[1];
+    const ofBackends = rows[2];
     const counters = this.#counters;
-    if (this.#lastRouteRow !== NO_ROW) {
-      counters.countRequest(this.#lastRouteRow, status, record.endedAt - record.startedAt, this.#bytes);
-      if (record.cacheResult !== '') counters.countRouteCacheResult(this.#lastRouteRow, record.cacheResult);
-      if (record.grpc) counters.countGrpcStatus(this.#lastRouteRow, record.grpc.code);
-    }
+    const durationMs = record.endedAt - record.startedAt;
+    counters.countRequest(row, status, durationMs, this.#bytes);
+    if (record.cacheResult !== '') counters.countRouteCacheResult(row, record.cacheResult);
+    if (record.grpc) counters.countGrpcStatus(row, record.grpc.code);
+    const pair = ofBackends && pairRowOf(ofBackends, record.backend);
+    if (pair !== undefined) counters.responses.count(pair, status, durationMs);
   }
 
   onFetchEnd(record: ExchangeRecord, ownStatus: number | undefined): void {

@@ -19,6 +19,7 @@ import type { ConfigurationDelta } from '../data-plane/configuration-delta.js';
 import type { DataPlaneOptions, LiveOptions } from '../data-plane/data-plane-options.js';
 import type { QueueBuffers } from '../../pipeline/exchange/queue/queue-memory.js';
 import { ThreadMethod } from '../../base/threads/thread-channel.js';
+import type { CounterRow } from '../data-plane/traffic-observer.js';
 import type { RowsOfUpstreams } from './endpoint-rows.js';
 import type { CounterBuffers } from './shared-buffers.js';
 import type { BudgetShare } from '../../../shared/util/memory-budget.js';
@@ -32,7 +33,7 @@ export interface PreparedRevision {
   readonly revision: number;
   readonly delta: ConfigurationDelta;
   /** Rows of the shared counters for listeners that are new. */
-  readonly rows: readonly (readonly [listener: string, row: number])[];
+  readonly rows: readonly CounterRow[];
   /** The shared memory for the changed routes and access controls that keep counts. */
   readonly counts: CounterBuffers;
   readonly queues: QueueBuffers;

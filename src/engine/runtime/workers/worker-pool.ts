@@ -245,6 +245,10 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
     return this.#rows.published(of);
   }
 
+  uncounted(of: CountedKind): ReadonlySet<string> {
+    return this.#rows.uncounted(of);
+  }
+
   openConnections(): number {
     const rows = [...this.rows('listeners').values()];
     return this.blocks()

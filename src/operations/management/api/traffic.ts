@@ -49,6 +49,8 @@ export interface TrafficReport {
   readonly routes: readonly NamedTraffic[];
   readonly backends: readonly NamedTraffic[];
   readonly queues: readonly QueueView[];
+  /** The ids of the routes beyond the limit of counted routes. Their requests are summed in the entry `other`. */
+  readonly uncountedRoutes?: readonly string[];
 }
 
 /** A backend with a concurrency limit or a queue. */

@@ -220,8 +220,10 @@ export function mergeOverviews(responses: Responses<Overview>, failures: readonl
 }
 
 function mergeTraffic(responses: Responses<TrafficReport>): TrafficReport {
+  const uncounted = new Set(responses.flatMap(({ value }) => value.uncountedRoutes ?? []));
   return {
     atMs: Date.now(),
+    ...(uncounted.size > 0 && { uncountedRoutes: [...uncounted] }),
     routes: sumById(responses.flatMap(({ value }) => value.routes)),
     backends: sumById(responses.flatMap(({ value }) => value.backends)),
     queues: sumQueues(responses.flatMap(({ value }) => value.queues)),

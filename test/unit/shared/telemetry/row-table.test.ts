@@ -38,6 +38,23 @@ describe('RowTable', () => {
     ]);
   });
 
+  it('gives a released row to a name that has been sharing the last one', () => {
+    const table = new RowTable(0, 2);
+    table.assign(['a', 'b']);
+    table.release(['a']);
+    expect(table.assign([])).to.deep.equal([{ name: 'b', row: 0, isReused: true }]);
+    expect([...table.published()]).to.deep.equal([['b', 0]]);
+  });
+
+  it('does not wander through a large table while names come and go', () => {
+    const table = new RowTable(0, 10_000);
+    const rows = Array.from({ length: 5_000 }, (_, index) => {
+      table.release([String(index - 1)]);
+      return table.assign([String(index)])[0]!.row;
+    });
+    expect(Math.max(...rows)).to.equal(1024);
+  });
+
   it('gives rows that nobody had first, then those that were released first', () => {
     const table = new RowTable(0, 4);
     table.assign(['a', 'b']);

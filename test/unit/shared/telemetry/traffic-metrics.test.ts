@@ -6,7 +6,8 @@ import { Registry } from 'prom-client';
 import { METRICS } from '../../../../src/shared/telemetry/metrics-catalog.js';
 import { PrometheusMetrics } from '../../../../src/shared/telemetry/metrics.js';
 import { TrafficCounters } from '../../../../src/shared/telemetry/traffic-counters.js';
-import { registerTraffic } from '../../../../src/shared/telemetry/traffic-metrics.js';
+import { registerTraffic, type TrafficSource } from '../../../../src/shared/telemetry/traffic-metrics.js';
+import { trafficText } from '../../../../src/shared/telemetry/traffic-text.js';
 
 const ROWS = {
   listeners: [['tcp/127.0.0.1:80', 3]],
@@ -15,13 +16,25 @@ const ROWS = {
     ['HTTPRoute/shop/unused', 5],
   ],
   backends: [['Service/shop/cart/80', 6]],
+  routeBackends: [
+    ['Ingress/shop/cart Service/shop/cart/80', 0],
+    ['Ingress/shop/unused ', 1],
+    ['other', 2],
+  ],
 } as const;
 
 describe('registerTraffic', () => {
   it('sums the blocks of all workers when it is scraped', async () => {
     const blocks = [new TrafficCounters(), new TrafficCounters()];
     const registry = new Registry();
-    registerTraffic(registry, { blocks: () => blocks, rows: (of) => new Map(ROWS[of]) });
+    const source: TrafficSource = {
+      blocks: () => blocks,
+      rows: (of) => new Map<string, number>(ROWS[of]),
+      uncounted: () => new Set(),
+    };
+    registerTraffic(registry, source);
+    for (const block of blocks) block.responses.count(0, 429, 20);
+    blocks[0]!.responses.count(2, 200, 20);
     blocks[0]?.countRequest(3, 200, 2, { received: 10, sent: 100 });
     new TrafficCounters(blocks[1]?.memory).countRequest(3, 204, 30, { received: 1, sent: 20 });
     blocks[1]?.countRequest(3, 503, 30_000, { received: 1, sent: 20 });
@@ -32,9 +45,15 @@ describe('registerTraffic', () => {
     blocks[0]?.countRouteCacheResult(4, 'kmiss');
     blocks[1]?.countRequest(6, 502, 20, { received: 1, sent: 1 });
 
-    const lines = (await registry.metrics()).split('\n');
+    const lines = [await registry.metrics(), ...trafficText(source)].join('').split('\n');
+    const pair =
+      'route_namespace="shop",route_kind="Ingress",route_name="cart",backend="Service/shop/cart/80"';
     const listener = 'listener="tcp/127.0.0.1:80"';
     for (const line of [
+      `trickster_route_responses_total{${pair},code="429"} 2`,
+      `trickster_route_response_duration_seconds_bucket{${pair},le="0.01"} 0`,
+      `trickster_route_response_duration_seconds_bucket{${pair},le="0.025"} 2`,
+      'trickster_route_responses_total{route_namespace="",route_kind="",route_name="other",backend="",code="200"} 1',
       `trickster_frontend_requests_total{${listener},http_status="2xx"} 2`,
       `trickster_frontend_requests_total{${listener},http_status="5xx"} 1`,
       `trickster_frontend_written_bytes_total{${listener}} 140`,

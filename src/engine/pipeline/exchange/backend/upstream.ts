@@ -216,6 +216,8 @@ export interface FailoverTarget {
 
 /** A backend as rules refer to it. The object stays the same when its endpoints change. */
 export interface UpstreamTarget extends EndpointSource<EndpointConnector>, FailoverTarget {
+  /** The name of the backend in the metrics of routes. See `backendPortOf`. */
+  readonly backendPort?: string;
   /** Whether a configuration change has removed this backend. */
   readonly isRemoved?: boolean;
   /** How long the backend may stop accepting a request body. It comes from `BackendSettings`. */

@@ -28,6 +28,8 @@ export interface RuleInfo {
 export interface BackendInfo {
   /** Undefined if, and only if, the backend is invalid, so that `BackendEntry.refusal` is set. */
   readonly upstream: UpstreamTarget | undefined;
+  /** See `WeightedBackend.unresolved`. */
+  readonly unresolved?: string | undefined;
   /**
    * The effective policy: the backend's, otherwise the rule's. Undefined or `handler: 'proxy'` bypasses the
    * cache.

@@ -42,7 +42,7 @@ describe('TrafficObserver', () => {
     } as ExchangeRecord;
     const rows = [
       ['edge', 1],
-      ['shop', 2],
+      ['shop', 2, new Map<string, number>()],
     ] as const;
     observer.follow([], rows);
     observer.onExchangeEnd(record);

@@ -1,0 +1,1 @@
+export const PREFIX = 'nginx_ingress_controller_';

@@ -1,0 +1,37 @@
+import { routeObjectOf } from '../formats/object-keys.js';
+import type { ResponseCounts } from './response-counters.js';
+import type { TrafficSource } from './traffic-metrics.js';
+
+/** What the clients of a route got for one of its backends, since the process started. */
+export interface RouteResponses extends Readonly<ResponseCounts> {
+  /** The object that a user wrote, such as `Ingress/shop/cart`, or `other` for all pairs beyond the limit. */
+  readonly route: string;
+  /** Such as `Service/shop/cart/80`. It is `''` for requests that ended before a backend was chosen. */
+  readonly backend: string;
+  readonly requests: number;
+  readonly serverErrors: number;
+}
+
+/** The name of a row. All hosts of an Ingress share it, and so do all Gateways of a route. */
+export function routeBackendName(routeKey: string, backend: string): string {
+  const { kind, namespace, name } = routeObjectOf(routeKey);
+  return [[kind, namespace, name].join('/'), backend].join(' ');
+}
+
+/** Yields the pairs that have had a request, summed over the workers. */
+export function* routeResponses(source: TrafficSource): Generator<RouteResponses> {
+  for (const [name, row] of source.rows('routeBackends')) {
+    const blocks = source.blocks().filter(({ responses }) => responses.hasResponded(row));
+    if (blocks.length === 0) continue;
+    const counts: ResponseCounts = { statuses: new Map(), durationSum: 0, durationBuckets: [] };
+    for (const { responses } of blocks) responses.addTo(counts, row);
+    let requests = 0;
+    let serverErrors = 0;
+    for (const [status, count] of counts.statuses) {
+      requests += count;
+      if (status >= '5') serverErrors += count;
+    }
+    const [route = '', backend = ''] = name.split(' ');
+    yield { route, backend, requests, serverErrors, ...counts };
+  }
+}
