@@ -144,6 +144,7 @@ const checks: readonly (readonly [name: string, check: () => Promise<void> | voi
       for (const [values, resource, verb, expected] of [
         [[], 'secrets', 'list', 'ClusterRole'],
         [narrow, 'secrets', 'list', 'shop,trickster-gateway'],
+        [['secretNamespaceSelector.team=yes'], 'secrets', 'list', 'ClusterRole,trickster-gateway'],
         [narrow, 'services', 'patch', 'trickster-gateway'],
         [narrow, 'services', 'list', 'ClusterRole'],
         [[...narrow, 'watchNamespaces={shop,blog}'], 'secrets', 'list', 'shop'],
@@ -166,6 +167,7 @@ const checks: readonly (readonly [name: string, check: () => Promise<void> | voi
       const checksums = [
         'secretNamespaces={shop}',
         'secretNamespaces={blog}',
+        'secretNamespaceSelector.team=yes',
         'watchNamespaces={shop}',
         'confineServiceWrites=true',
         'config.kubernetes.read_only=true',

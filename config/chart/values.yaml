@@ -47,8 +47,11 @@ ingressClass:
 # Serve only these namespaces, with a Role in each instead of a ClusterRole. Empty means all.
 # gatewayClass.parameters and the dedicated class need the release's namespace in the list.
 watchNamespaces: []
-# Read Secrets only in these namespaces and the release's own, with a Role in each. Empty means all.
+# Read Secrets only in these namespaces and the release's own, with a Role in each.
+# If this and secretNamespaceSelector are empty, all are read.
 secretNamespaces: []
+# Read Secrets in the namespaces with these labels too. Each needs a RoleBinding; see docs/guides/onboard-a-team.md.
+secretNamespaceSelector: {}
 # Create and patch Services only in the release's namespace. See docs/guides/narrow-role.md for both.
 confineServiceWrites: false
 # Let routes from several namespaces share a hostname.
@@ -59,7 +62,7 @@ http3: false
 # The Service (namespace/name) whose addresses Gateways report. Defaults to the release's Service.
 publishService: ''
 
-# Merged into the configuration file (docs/configuration.md). It overrides watchNamespaces, but not secretNamespaces.
+# Merged into the configuration file (docs/configuration.md). It overrides watchNamespaces, but not the two values for Secrets.
 config: {}
 
 # The Service in front of the listeners. Its fields mean the same as in Kubernetes.

@@ -22,6 +22,8 @@ networkPolicy: { create: true }
 
 # The namespaces whose certificates and passwords the gateway may read.
 secretNamespaces: [shop]
+# A namespace with this label and a RoleBinding joins them without a rollout (docs/guides/onboard-a-team.md).
+secretNamespaceSelector: { gateway-access: shared }
 confineServiceWrites: true
 
 # With the Prometheus Operator, uncomment the next line, and name your release of kube-prometheus-stack in it.

@@ -38,8 +38,9 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end }}
 {{- $_ := set $values "mgmt" (dict "shutdown_delay" (include "trickster-gateway.shutdownDelay" .)) }}
 {{- $merged := mergeOverwrite $file $values (deepCopy .Values.config) }}
-{{- /* The roles follow this value, so a list that is left in `config` must not replace it. */}}
+{{- /* The roles follow these values, so what is left in `config` must not replace them. */}}
 {{- with .Values.secretNamespaces }}{{ $_ := set $merged "kubernetes" (set ($merged.kubernetes | default dict) "secret_namespaces" .) }}{{ end }}
+{{- with .Values.secretNamespaceSelector }}{{ $_ := set $merged "kubernetes" (set ($merged.kubernetes | default dict) "secret_namespace_selector" .) }}{{ end }}
 {{- toYaml $merged }}
 {{- end }}
 

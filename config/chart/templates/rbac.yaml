@@ -8,8 +8,8 @@ metadata:
 {{- if .Values.config.kubernetes }}{{ if .Values.config.kubernetes.read_only }}{{ $files = dict $name "read" }}{{ end }}{{ end }}
 {{- /* These resources leave the general roles, and get Roles in fewer namespaces. */}}
 {{- $narrowed := dict }}
-{{- with .Values.secretNamespaces }}
-{{- $_ := set $narrowed "read" (dict "resource" "secrets" "namespaces" (append . $.Release.Namespace | uniq)) }}
+{{- if or .Values.secretNamespaces .Values.secretNamespaceSelector }}
+{{- $_ := set $narrowed "read" (dict "resource" "secrets" "namespaces" (append (.Values.secretNamespaces | default list) .Release.Namespace | uniq)) }}
 {{- end }}
 {{- if .Values.confineServiceWrites }}
 {{- $_ := set $narrowed "status" (dict "resource" "services" "namespaces" (list .Release.Namespace)) }}
@@ -61,6 +61,15 @@ roleRef:
 subjects: {{- include "trickster-gateway.subject" $ | nindent 2 }}
 {{- end }}
 {{- end }}
+{{- end }}
+{{- if .Values.secretNamespaceSelector }}
+---
+# Bind this role only with RoleBindings, one in each labeled namespace.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: {{ $name }}-secrets
+rules: {{- toYaml (get $roles (printf "%s-secrets" $name)).rules | nindent 2 }}
 {{- end }}
 {{- if .Values.watchNamespaces }}
 ---

@@ -5,6 +5,8 @@ kubernetes:
     name: trickster-gateway
   # The namespaces whose certificates and passwords the gateway may read. Each needs a RoleBinding in objects.yaml.
   secret_namespaces: [shop]
+  # A namespace with this label and a RoleBinding joins them without a rollout (docs/guides/onboard-a-team.md).
+  secret_namespace_selector: { gateway-access: shared }
 mgmt:
   listen_address: ''
   listen_port: 8484

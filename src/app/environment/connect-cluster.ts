@@ -103,13 +103,12 @@ function clusterSources(
   writers: ClusterWriters,
 ): ObjectSources {
   const published = options.publishedService;
-  const { secretNamespaces, isSecretRead } = secretScope(options, hostRecord.namespace);
   const sources = new KubeSources({
     client,
     discovery,
     decode: decodeObject,
     scope: scopeOf(options),
-    secretNamespaces,
+    secretScope: secretScope(options, hostRecord.namespace),
     statuses,
     metrics: kubeMetrics(metrics),
     logger: logger.child({ component: 'reflector' }),
@@ -153,7 +152,7 @@ function clusterSources(
       requestConfigMaps: sources.configMaps.request,
       hasOwnStatus: (key) => writers.hasOwnStatus(key),
     },
-    isSecretRead,
+    secretNamespaces: () => sources.secretNamespaces(),
     requestSecrets: (keys) => sources.requestNamedSecrets(keys),
   };
 }

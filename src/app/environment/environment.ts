@@ -61,8 +61,8 @@ export interface ObjectSources {
   readonly usage?: Omit<UsageInputs, 'options'>;
   /** Sets the Secrets (`namespace/name`) that something refers to. Resolves once they are read, with the newest Secrets. */
   requestSecrets(keys: ReadonlySet<string>): Promise<ClusterSnapshot['Secret']>;
-  /** Absent if every Secret is read. */
-  readonly isSecretRead?: (key: string) => boolean;
+  /** The namespaces whose Secrets are read now. Absent or undefined if every Secret is read. */
+  readonly secretNamespaces?: () => ReadonlySet<string> | undefined;
 }
 
 /** Writes the outcomes of passes: statuses, Events, and the objects that are created for Gateways. */

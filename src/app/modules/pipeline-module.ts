@@ -3,6 +3,7 @@ import { type BehaviorSubject, type Observable, switchMap } from 'rxjs';
 
 import { RECONCILERS } from '../../../controllers/reconcilers.js';
 import { Aggregator } from '../../control-plane/aggregation/aggregator.js';
+import { CheckedSecretScope } from '../../control-plane/secrets/secret-scope.js';
 import {
   ControlPass,
   type ControlPassDependencies,
@@ -116,23 +117,27 @@ function syncRecorder(metrics: Metrics, clock: Clock): () => void {
   };
 }
 
+/** A translator, and what its caches depend on besides the objects. */
+interface CurrentTranslator {
+  readonly translator: Translator;
+  readonly settings: TranslationSettings;
+  readonly secrets: CheckedSecretScope;
+}
+
 function createTranslate(
   { options$, libraries, sources }: PipelineParts,
   { hasExpired }: ExpiryTimer,
 ): Translate {
   const { publishedService: published } = options$.value.kubernetes;
-  let current: { readonly settings: TranslationSettings; readonly translator: Translator } | undefined;
+  let current: CurrentTranslator | undefined;
   return (input) => {
     const { settings } = input;
-    if (current?.settings !== settings)
-      current = {
-        settings,
-        translator: createTranslator(settings, {
-          ...libraries,
-          hasExpired,
-          isSecretRead: sources.isSecretRead,
-        }),
-      };
+    if (current?.settings !== settings || current.secrets.isOutdated()) {
+      const secrets = new CheckedSecretScope(() => sources.secretNamespaces?.());
+      const { isSecretRead } = secrets;
+      const translator = createTranslator(settings, { ...libraries, hasExpired, isSecretRead });
+      current = { settings, secrets, translator };
+    }
     return current.translator({
       ...input,
       ...publishedService(input.cluster, published),

@@ -28,7 +28,7 @@ export interface Libraries {
   lastGoodCertificate?(secret: string): CertificatePair | undefined;
   /** Whether a Unix time in milliseconds has passed. A running gateway translates again at that time. */
   hasExpired?(atMs: number): boolean;
-  /** Whether `kubernetes.secret_namespaces` permits this Secret (`namespace/name`). Absent: all are read. */
+  /** Whether the gateway reads the namespace of this Secret (`namespace/name`). Absent: all are read. */
   readonly isSecretRead?: ((secret: string) => boolean) | undefined;
 }
 

@@ -45,7 +45,7 @@ export class ClassSessionKeys {
       if (secret.length >= LEAST_SECRET_BYTES)
         return [createHmac('sha256', secret).update('session persistence').digest()];
       problems.push(
-        `sticky_secret: Secret ${name} is missing or outside kubernetes.secret_namespaces, or its first value is shorter than ${LEAST_SECRET_BYTES} bytes`,
+        `sticky_secret: Secret ${name} is missing or outside kubernetes.secret_namespaces and secret_namespace_selector, or its first value is shorter than ${LEAST_SECRET_BYTES} bytes`,
       );
       return [];
     });

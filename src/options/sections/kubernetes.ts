@@ -66,6 +66,7 @@ export interface KubernetesOptions {
   readonly watchNamespaces?: readonly string[];
   readonly namespaceSelector?: Readonly<Record<string, string>>;
   readonly secretNamespaces?: readonly string[];
+  readonly secretNamespaceSelector?: Readonly<Record<string, string>>;
   readonly allowedLocalNetworks: readonly string[];
   /** Each Service is given as `namespace/name`. */
   readonly sharedServices: readonly string[];
@@ -166,6 +167,13 @@ export const kubernetesSection = section(
         meaning: "Secrets are read only in these namespaces and the gateway's own.",
       }),
     ),
+    secret_namespace_selector: Type.Optional(
+      named(value(readName, { meaning: '' }), {
+        named: 'label',
+        meaning:
+          "Secrets are read only in namespaces with these labels, in `secret_namespaces` and in the gateway's own. Labeling a namespace needs no restart.",
+      }),
+    ),
     allowed_local_networks: Type.Optional(
       list(value(readAddressRange, { meaning: '' }), {
         otherwise: 'none',
@@ -228,6 +236,7 @@ export const kubernetesSection = section(
     ingress: given.ingress,
     ...(given.watch_namespaces && { watchNamespaces: given.watch_namespaces }),
     ...(given.namespace_selector && { namespaceSelector: given.namespace_selector }),
+    ...(given.secret_namespace_selector && { secretNamespaceSelector: given.secret_namespace_selector }),
     ...(given.secret_namespaces && { secretNamespaces: given.secret_namespaces }),
     allowedLocalNetworks: given.allowed_local_networks ?? [],
     sharedServices: given.shared_services ?? [],

@@ -307,7 +307,7 @@ describe('kube/kube-sources', () => {
         server.put(inNamespace(namespace, 'secrets', 'users'), secret('Opaque'));
       }
       server.put(inNamespace('two', 'services', 'b'), service());
-      const { sources } = open({ scope, secretNamespaces: ['one'] });
+      const { sources } = open({ scope, secretScope: () => new Set(['one']) });
       const [secrets, services] = [follow(sources, 'Secret'), follow(sources, 'Service')];
       await sources.requestNamedSecrets(new Set(['one/users', 'two/users']));
       await until(() => secrets.keys === expected && services.keys === 'two/b');

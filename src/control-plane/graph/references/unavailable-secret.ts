@@ -6,8 +6,8 @@ export function unavailableSecret(key: string, libraries: Libraries, field = '')
   const absent = absentObject('Secret', key, field);
   if (libraries.isSecretRead?.(key) ?? true) return absent;
   return detailed(absent, {
-    cause: `Secret ${key}${field && ` in ${field}`} is not read, because its namespace is not in kubernetes.secret_namespaces`,
+    cause: `Secret ${key}${field && ` in ${field}`} is not read, because its namespace is not selected by kubernetes.secret_namespaces or secret_namespace_selector`,
     reference: { kind: 'Secret', key, state: 'unread' },
-    fix: 'Add the namespace to kubernetes.secret_namespaces, and let the gateway’s role read its Secrets.',
+    fix: 'Let the gateway’s role read the namespace’s Secrets. Then label the namespace for kubernetes.secret_namespace_selector, or add it to secret_namespaces.',
   });
 }

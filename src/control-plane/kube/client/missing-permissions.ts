@@ -17,7 +17,7 @@ interface Denial {
 function fixOf(denial: string): string {
   if (!/^cannot (?:list|watch) resource "secrets"/.test(denial)) return 'Apply the roles of this release.';
   return denial.includes('in the namespace')
-    ? 'Bind the role in that namespace, or remove the namespace from kubernetes.secret_namespaces or watch_namespaces.'
+    ? 'Bind the role in that namespace, or remove the namespace from kubernetes.secret_namespaces, secret_namespace_selector or watch_namespaces.'
     : 'With a narrowed role, list its namespaces in kubernetes.secret_namespaces or watch_namespaces, and restart the pods. Otherwise, apply the roles of this release.';
 }
 

@@ -9,19 +9,24 @@ interface KeyWatcher<T extends KubernetesObject> {
 }
 
 /**
- * Watches individual objects. It opens a source for each wanted key, and closes it when the key is no longer
+ * Watches individual objects or namespaces. It opens a source for each wanted key, and closes it when the key is no longer
  * wanted. Emits on every set of keys and every change. An object that does not exist is omitted.
+ * With `startsComplete`, the first emission waits for every source. A key that is added later delays nothing.
  */
 export function watchKeys<T extends KubernetesObject>(
   keys$: Observable<ReadonlySet<string>>,
   open: (key: string) => Observable<ResourceSnapshot<T>>,
+  { startsComplete = false }: { readonly startsComplete?: boolean } = {},
 ): Observable<ResourceSnapshot<T>> {
   return new Observable((subscriber) => {
     const watchers = new Map<string, KeyWatcher<T>>();
     let opening = false;
+    let isWaiting = startsComplete;
 
     const emit = (): void => {
       if (opening) return;
+      isWaiting &&= [...watchers.values()].some(({ snapshot }) => snapshot === undefined);
+      if (isWaiting) return;
       subscriber.next(new Map([...watchers.values()].flatMap(({ snapshot }) => [...(snapshot ?? [])])));
     };
     const follow = (key: string): void => {

@@ -38,7 +38,13 @@ import type { Decoded, ObjectFault } from './object-store.js';
 import { confirmPruning } from './pruned-fields.js';
 import { Reflector, type ReflectorOptions } from './reflector.js';
 import { collectionPath, type ServedKind } from '../client/resource-path.js';
-import { mergeSnapshots, type ResourceSnapshot, type ResourceSource } from './resource-source.js';
+import { watchKeys } from '../keys/watch-keys.js';
+import {
+  mergeSnapshots,
+  type ResourceSnapshot,
+  type ResourceSource,
+  sameSnapshot,
+} from './resource-source.js';
 import { sameValue } from './same-value.js';
 import { SecretSource } from './secret-source.js';
 import type { StatusCache } from './status-cache.js';
@@ -51,6 +57,8 @@ export type NamespaceScope =
   /** `namespace_selector` in the text form of label selectors, `tier=app,env in (a, b)`; the API server evaluates it. */
   | { readonly mode: 'selector'; readonly selector: string };
 
+type Namespaces = ResourceSnapshot<ObjectsByKind['Namespace']>;
+
 /** Validates an object of a kind and keeps only the fields in use. */
 type DecodeKind = <K extends Kind>(kind: K, raw: unknown) => Decoded<ObjectsByKind[K]>;
 
@@ -59,8 +67,8 @@ export interface KubeSourcesOptions {
   readonly discovery: Pick<Discovery, 'served$' | 'probeSoon'>;
   readonly decode: DecodeKind;
   readonly scope: NamespaceScope;
-  /** Narrows the scope for Secrets. */
-  readonly secretNamespaces?: readonly string[] | undefined;
+  /** Narrows the scope for Secrets to the namespaces that it selects. */
+  readonly secretScope?: ((namespaces: Namespaces) => ReadonlySet<string>) | undefined;
   readonly statuses: StatusCache;
   readonly metrics: KubeMetrics;
   readonly logger: Logger;
@@ -122,9 +130,12 @@ export class KubeSources {
   readonly faults$: Observable<readonly KindFault[]>;
   readonly #options: KubeSourcesOptions;
   readonly #faults$ = new BehaviorSubject<ReadonlyMap<object, readonly KindFault[]>>(new Map());
-  readonly #namespaces$: Observable<ResourceSnapshot<ObjectsByKind['Namespace']>>;
+  readonly #namespaces$: Observable<Namespaces>;
   readonly #names$: Observable<ReadonlySet<string>>;
   readonly #gone$: Observable<ReadonlySet<string>>;
+  /** State. Undefined if Secrets have the scope of the other kinds. */
+  readonly #secretNamespaces$: Observable<ReadonlySet<string>> | undefined;
+  #secretNamespaces: ReadonlySet<string> | undefined;
   readonly #secrets = new SecretSource();
   readonly configMaps: ConfigMapSource;
 
@@ -147,8 +158,18 @@ export class KubeSources {
       startWith([]),
       asSharedSet,
     );
+    this.#secretNamespaces$ =
+      options.secretScope &&
+      this.#namespaces$.pipe(
+        map(options.secretScope),
+        tap((namespaces) => {
+          this.#secretNamespaces = namespaces;
+        }),
+        map((namespaces) => [...namespaces].filter((namespace) => this.#isWatched(namespace))),
+        asSharedSet,
+      );
     this.gaps$ =
-      options.scope.mode === 'names' || options.secretNamespaces
+      options.scope.mode === 'names' || options.secretScope
         ? combineLatest([this.tracker.gaps$, this.#gone$]).pipe(
             map(([gaps, gone]) => gaps.filter(({ namespace = '' }) => !gone.has(namespace))),
           )
@@ -163,6 +184,11 @@ export class KubeSources {
   /** See {@link SecretSource.request}. */
   requestNamedSecrets(keys: ReadonlySet<string>): Promise<ResourceSnapshot<Secret>> {
     return this.#secrets.request(keys);
+  }
+
+  /** The namespaces that `secretScope` selects now. Undefined without that option. */
+  secretNamespaces(): ReadonlySet<string> | undefined {
+    return this.#secretNamespaces;
   }
 
   #snapshotsOf(kind: Kind): Observable<ResourceSnapshot> {
@@ -220,9 +246,11 @@ export class KubeSources {
     const { client, logger, scheduler } = this.#options;
     if (kind === 'Secret') {
       const secrets$: Observable<ResourceSnapshot> = this.#secrets.open({
-        all: (selection) => this.#openSelected('Secret', served, selection),
+        all: (selection) => this.#openSecrets(served, selection),
         one: (key) => this.#openOne('Secret', served, key),
-        isWatched: (namespace) => this.#namespacesOf(kind)?.includes(namespace) ?? true,
+        isWatched$:
+          this.#secretNamespaces$?.pipe(map((names) => (namespace: string) => names.has(namespace))) ??
+          of((namespace: string) => this.#isWatched(namespace)),
       });
       // The kind is Secret.
       return secrets$ as Observable<ResourceSnapshot<ObjectsByKind[K]>>;
@@ -242,34 +270,45 @@ export class KubeSources {
     const path = collectionPath(served);
     if (kind === 'Namespace' && scope.mode === 'selector')
       return this.#reflect(kind, { path, labelSelector: scope.selector }, {});
-    const namespaces = this.#namespacesOf(kind);
-    if (!namespaces || (!served.namespaced && kind !== 'Namespace'))
+    if (scope.mode !== 'names' || (!served.namespaced && kind !== 'Namespace'))
       return this.#reflect(kind, { path, ...selection }, {});
-    if (namespaces.length === 0) return NEVER.pipe(startWith(NOTHING));
+    if (scope.names.length === 0) return NEVER.pipe(startWith(NOTHING));
     return mergeSnapshots(
-      namespaces.map((namespace) => {
+      scope.names.map((namespace) =>
         // Allowed by a role that names the namespaces.
-        if (kind === 'Namespace')
-          return this.#reflect(kind, { path, fieldSelector: `metadata.name=${namespace}` }, { namespace });
-        const objects$ = this.#reflect(
-          kind,
-          { path: collectionPath(served, namespace), ...selection },
-          { namespace },
-        );
-        return combineLatest([objects$, this.#gone$]).pipe(
-          map(([objects, gone]) => (gone.has(namespace) ? NOTHING : objects)),
-          distinctUntilChanged(),
-        );
-      }),
+        kind === 'Namespace'
+          ? this.#reflect(kind, { path, fieldSelector: `metadata.name=${namespace}` }, { namespace })
+          : this.#openIn(kind, served, namespace, selection),
+      ),
     );
   }
 
-  /** Undefined if one watch covers all namespaces. */
-  #namespacesOf(kind: Kind): readonly string[] | undefined {
-    const { scope, secretNamespaces } = this.#options;
-    const watched = scope.mode === 'names' ? scope.names : undefined;
-    if (kind !== 'Secret' || !secretNamespaces) return watched;
-    return secretNamespaces.filter((namespace) => watched?.includes(namespace) ?? true);
+  #openSecrets(served: ServedKind, selection: Selection): Observable<ResourceSnapshot<Secret>> {
+    if (!this.#secretNamespaces$) return this.#openSelected('Secret', served, selection);
+    return watchKeys(
+      this.#secretNamespaces$,
+      (namespace) => this.#openIn('Secret', served, namespace, selection),
+      { startsComplete: true },
+    ).pipe(distinctUntilChanged(sameSnapshot));
+  }
+
+  #openIn<K extends Kind>(
+    kind: K,
+    served: ServedKind,
+    namespace: string,
+    selection: Selection,
+  ): Observable<ResourceSnapshot<ObjectsByKind[K]>> {
+    const target = { path: collectionPath(served, namespace), ...selection };
+    return combineLatest([this.#reflect(kind, target, { namespace }), this.#gone$]).pipe(
+      map(([objects, gone]) => (gone.has(namespace) ? NOTHING : objects)),
+      distinctUntilChanged(),
+    );
+  }
+
+  /** A label selector is applied to the objects afterward, so it excludes no namespace here. */
+  #isWatched(namespace: string): boolean {
+    const { scope } = this.#options;
+    return scope.mode !== 'names' || scope.names.includes(namespace);
   }
 
   #narrowed<K extends Kind>(

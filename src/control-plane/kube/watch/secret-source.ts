@@ -29,7 +29,8 @@ export interface SecretWatches {
   all(selection: Selection): Observable<Secrets>;
   /** One Secret, `namespace/name`. */
   one(key: string): Observable<Secrets>;
-  isWatched(namespace: string): boolean;
+  /** State: whether the Secrets of a namespace may be read. */
+  readonly isWatched$: Observable<(namespace: string) => boolean>;
 }
 
 const TLS: Selection = { fieldSelector: 'type=kubernetes.io/tls' };
@@ -66,10 +67,12 @@ export class SecretSource {
 
   open(watches: SecretWatches): Observable<Secrets> {
     const tls$ = watches.all(TLS).pipe(shareReplay({ bufferSize: 1, refCount: true }));
-    const isReadable = (key: string): boolean =>
-      SECRET_KEY.test(key) && watches.isWatched(parseNamespacedName(key).namespace);
-    const keys$ = combineLatest([this.#wanted$, tls$]).pipe(
-      map(([wanted, tls]) => new Set([...wanted].filter((key) => !tls.has(key) && isReadable(key)))),
+    const keys$ = combineLatest([this.#wanted$, tls$, watches.isWatched$]).pipe(
+      map(([wanted, tls, isWatched]) => {
+        const isReadable = (key: string): boolean =>
+          SECRET_KEY.test(key) && isWatched(parseNamespacedName(key).namespace);
+        return new Set([...wanted].filter((key) => !tls.has(key) && isReadable(key)));
+      }),
       distinctUntilChanged((a, b) => a.size === b.size && [...a].every((key) => b.has(key))),
       shareReplay({ bufferSize: 1, refCount: true }),
     );

@@ -5,7 +5,7 @@ import { objectKey } from '../../../control-plane/status/status-key.js';
 import type { Translation } from '../../../control-plane/translation/translation.js';
 
 /**
- * What a narrower `secret_namespaces` takes away. Comparing rules and conditions would miss an Ingress that falls back to
+ * What a narrower `secret_namespaces` or `secret_namespace_selector` takes away. Comparing rules and conditions would miss an Ingress that falls back to
  * the default certificate, the default certificate itself, and the key of sticky sessions.
  */
 export function lostSecrets(
@@ -27,7 +27,7 @@ export function lostSecrets(
       .map((key) => ({
         subject: `Secret ${key}`,
         message:
-          'this sticky_secret is outside kubernetes.secret_namespaces, so sessions would lose their pods',
+          'this sticky_secret is outside kubernetes.secret_namespaces and secret_namespace_selector, so sessions would lose their pods',
       })),
   ];
 }

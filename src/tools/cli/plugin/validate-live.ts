@@ -47,7 +47,7 @@ import { type PodFlags, PodForwards } from './pod-forwards.js';
 import { checkPodMemory } from './pod-memory.js';
 import { type ServedPart, servedParts, streamRestrictions } from './served-parts.js';
 import { plannedProblems } from '../../../control-plane/planning/planned-problems.js';
-import { secretScope } from '../../../control-plane/secrets/secret-scope.js';
+import { isSecretIn, secretScope } from '../../../control-plane/secrets/secret-scope.js';
 import { lostSecrets } from './lost-secrets.js';
 import { RouteGuards } from '../../../control-plane/graph/policies/foreign/route-guards.js';
 import { describeForeignPolicy } from '../../../control-plane/apis/foreign-policy.js';
@@ -189,17 +189,18 @@ async function narrowingLosses(
     options: { kubernetes },
   }: { readonly flags: Flags; readonly options: Options },
 ): Promise<readonly Loss[]> {
-  if (!kubernetes.secretNamespaces) return [];
+  const after = secretScope(kubernetes, gatewayNamespace)?.(cluster.Namespace);
+  if (!after) return [];
   const installed = await readInstallation(kubectl, cluster, { gatewayNamespace, selector }).catch(
     () => undefined,
   );
-  const before = installed && secretScope(installed.options.kubernetes, gatewayNamespace);
-  const after = secretScope(kubernetes, gatewayNamespace);
+  const before =
+    installed && secretScope(installed.options.kubernetes, gatewayNamespace)?.(cluster.Namespace);
   return lostSecrets(
     next,
     cluster,
     kubernetes.controllerName,
-    (key) => (before?.isSecretRead(key) ?? true) && !after.isSecretRead(key),
+    (key) => isSecretIn(before, key) && !isSecretIn(after, key),
   );
 }
 
@@ -236,7 +237,8 @@ function translateLive(
     ...translationSettings(isMounted ? { ...options, tls: {} } : options, 'cluster'),
     ...(isMounted && { defaultCertificate: fallbackCertificate() }),
   };
-  const { isSecretRead } = secretScope(kubernetes, namespace);
+  const secretNamespaces = secretScope(kubernetes, namespace)?.(all.Namespace);
+  const isSecretRead = (key: string): boolean => isSecretIn(secretNamespaces, key);
   const secrets = new Map([...all.Secret].filter(([key]) => isSecretRead(key)));
   return translate(
     settings,

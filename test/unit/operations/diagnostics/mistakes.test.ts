@@ -96,7 +96,7 @@ const MISTAKES: Readonly<Record<string, readonly [Site, RegExp, Site]>> = {
   ],
   'an unread certificate': [
     { spec: { tls: [{ hosts: ['shop.test'], secretName: 'tls' }] } },
-    /Add the namespace to kubernetes.secret_namespaces/,
+    /label the namespace for kubernetes.secret_namespace_selector, or add it to secret_namespaces/,
     {},
   ],
   'a misspelled class': [
