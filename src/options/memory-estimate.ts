@@ -31,8 +31,8 @@ export const MEMORY_COSTS = {
  */
 const RELOAD_SHARE = 1.2;
 
-/** The resident MiB of an inspector process, and what an upload of the default `maxUploadSize` adds to one. */
-export const FIREWALL_COSTS = { inspector: 35, upload: 150 } as const;
+/** The resident MiB of an inspector process at its measured peak, and what an upload of the default `maxUploadSize` adds to one. */
+export const FIREWALL_COSTS = { inspector: 52, upload: 150 } as const;
 
 type Item = keyof typeof MEMORY_COSTS;
 

@@ -195,7 +195,7 @@ describe('validate --cluster', () => {
         container,
         strict: true,
       });
-      expect(report.text).to.match(new RegExp(`^${severity}: With .* 325 for the firewall`));
+      expect(report.text).to.match(new RegExp(`^${severity}: With .* 410 for the firewall`));
       expect(report.exitCode).to.equal(exitCode);
     });
 
