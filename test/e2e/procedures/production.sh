@@ -22,3 +22,43 @@ add_monitoring() {
   apply_change
   [ "$(kubectl -n trickster-gateway get podmonitors,prometheusrules -l release=kube-prometheus-stack -o name | wc -l)" = 2 ]
 }
+
+# The guide as its two readers follow it. The team's commands run with nothing but the role `edit` in its namespace.
+onboard_team() {
+  local pods
+  rolled-out
+  pods=$(kubectl -n trickster-gateway get pods -o name)
+  printed docs/guides/onboard-a-team.md '1. Prepare the cluster' yaml | kubectl apply -f -
+  printed docs/guides/onboard-a-team.md '2. Create the namespace' yaml | kubectl apply -f -
+  (
+    cp "$KUBECONFIG" "$STATE/developer.kubeconfig"
+    export KUBECONFIG=$STATE/developer.kubeconfig
+    user=$(kubectl config view --minify -o jsonpath='{.users[0].name}')
+    kubectl config set "users.$user.act-as" ann
+    kubectl config set "users.$user.act-as-groups" blog-developers
+    [ "$(kubectl auth can-i list pods -n trickster-gateway)" = no ]
+    eventually kubectl auth can-i create listenersets -n blog
+    cd "$STATE"
+    sed 's/: origin/: blog/' "$FIXTURES/origin.yaml" | kubectl -n blog apply -f -
+    kubectl -n blog rollout status deployment/blog
+    eval "$(printed docs/guides/onboard-a-team.md '3. Serve a hostname')"
+    printed docs/guides/onboard-a-team.md '3. Serve a hostname' yaml | kubectl apply -f -
+    eval "$(printed docs/guides/onboard-a-team.md '3. Serve a hostname' sh 2)" | matches 'Service/blog/blog|blog/blog:80'
+    printed docs/guides/onboard-a-team.md '4. Receive alerts' yaml | kubectl apply -f -
+    timeout 30 bash -c "exec $(printed docs/guides/onboard-a-team.md '5. Watch requests')" >"$STATE/tail" &
+  )
+  eventually request https://any/ --host blog.example.com --at every --status 200 --subject blog.example.com
+  eventually fails_in_tail
+  if grep shop.example.com "$STATE/tail"; then return 1; fi
+  eval "$(printed docs/guides/onboard-a-team.md 'Remove a team')"
+  eventually eval '! request https://any/ --host blog.example.com --at leader --status 200'
+  request http://any/cached/hello --host shop.example.com --at every --status 200
+  kubectl trickster status -A | { ! grep 'Missing RBAC'; }
+  [ "$(kubectl -n trickster-gateway get pods -o name)" = "$pods" ]
+}
+
+fails_in_tail() {
+  request 'http://any/?status=500' --host shop.example.com
+  request 'https://any/missing?status=404' --host blog.example.com --status 404
+  grep /missing "$STATE/tail"
+}

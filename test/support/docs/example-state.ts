@@ -49,7 +49,8 @@ export class ExampleState {
 
   /** Stands in for the `kubectl create` commands that make certificates, which a manifest cannot contain. */
   addShell({ text }: CodeBlock): void {
-    for (const [, name] of text.matchAll(/create secret tls (\S+)/g)) this.#addTlsSecret(name ?? '');
+    for (const [, namespace = '', name = ''] of text.matchAll(/-n (\S+) create secret tls (\S+)/g))
+      this.#addTlsSecret(name, namespace);
     for (const [, name = ''] of text.matchAll(/create configmap (\S+) --from-file=ca\.crt/g))
       this.#apply(stringify(k8s.configMap(`shop/${name}`, { 'ca.crt': AUTHORITY.certificate })));
   }
@@ -65,8 +66,9 @@ export class ExampleState {
     });
   }
 
-  #addTlsSecret(name: string): void {
-    this.#apply(stringify(k8s.tlsSecret(`shop/${name}`, AUTHORITY.server(['shop.example.com']))));
+  #addTlsSecret(name: string, namespace = 'shop'): void {
+    const pair = AUTHORITY.server([`${namespace}.example.com`]);
+    this.#apply(stringify(k8s.tlsSecret(`${namespace}/${name}`, pair)));
   }
 
   /** Like `kubectl apply`, an object replaces an earlier one of the same name. */

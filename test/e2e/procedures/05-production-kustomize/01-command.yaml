@@ -7,3 +7,4 @@ commands:
       expect_production
       add_monitoring kustomization.yaml
     timeout: 400
+  - { run: . ../production.sh; onboard_team, timeout: 400 }

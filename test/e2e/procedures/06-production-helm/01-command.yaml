@@ -7,6 +7,7 @@ commands:
       expect_production
       add_monitoring values.yaml
     timeout: 400
+  - { run: . ../production.sh; onboard_team, timeout: 400 }
   # After a manual change, Helm 4 needs the flag that the page names.
   - run: |
       . ../production.sh
