@@ -80,8 +80,5 @@ spec:
       kind: HTTPRoute
       name: shop
   handler: proxycache
-  # Only responses to anonymous requests are stored.
-  bypass:
-    requestCookies: NeverStore
   freshness:
-    maxTTL: 5m
+    assetTTL: 5m

@@ -11,9 +11,6 @@ spec:
       name: shop
       sectionName: cached
   handler: proxycache
-  # Only responses to anonymous requests are stored.
-  bypass:
-    requestCookies: NeverStore
   freshness:
     maxTTL: 1m
 ---
