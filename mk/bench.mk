@@ -6,6 +6,10 @@
 bench: build ## compare speed with peers; SCENARIOS=… ROUNDS=n CONTENDERS=… TRANSPORT=net RATE=n
 	@npx --no-install tsx hack/bench/main.ts $(SCENARIOS)
 
+.PHONY: bench-sweep
+bench-sweep: build ## CPU time of every feature beside a peer, in ten minutes; SCENARIOS=… MESSAGES=small CANDIDATE=DIST
+	@set -f; $(RUN_TYPESCRIPT) hack/bench/sweep/main.ts $(SCENARIOS)
+
 .PHONY: bench-dashboard
 bench-dashboard: build ## the work of Prometheus for a whole dashboard, with and without the cache
 	@npx --no-install tsx hack/bench/dashboard.ts

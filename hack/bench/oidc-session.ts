@@ -1,4 +1,4 @@
-/** An OpenID Connect policy and the cookie of a logged-in user, for `make bench-engine`. No provider is contacted. */
+/** An OpenID Connect policy and the cookie of a logged-in user, for the benchmarks. No provider is contacted. */
 import { hash, randomBytes } from 'node:crypto';
 
 import { randomId, Sealer, type Session } from '../../src/controls/authentication/oidc/session.js';
@@ -9,8 +9,8 @@ import { SecretBytes } from '../../src/shared/util/secret-bytes.js';
 import { authenticationOf } from '../../test/support/translation/authentication.js';
 
 const POLICY = 'oidc';
-const ISSUER = 'https://login.test';
-const CLIENT_ID = 'shop';
+export const ISSUER = 'https://login.test';
+export const CLIENT_ID = 'shop';
 const KEY = randomBytes(32);
 
 export const OIDC_CONTROL = authenticationOf(POLICY, {
@@ -34,10 +34,10 @@ export function sendSessionKey(bus: BusNode): void {
 }
 
 /** A `Cookie` value with a refresh token. No refresh is due for an hour. */
-export function sessionCookie(host: string): string {
+export function sessionCookie(host: string, policy = POLICY, key: Buffer = KEY): string {
   const inAnHourMs = Date.now() + 3_600_000;
-  const purpose = JSON.stringify(['oidc session 2', POLICY, ISSUER, CLIENT_ID]);
-  const sealed = new Sealer<Session>(new Signer(KEY), purpose).seal({
+  const purpose = JSON.stringify(['oidc session 2', policy, ISSUER, CLIENT_ID]);
+  const sealed = new Sealer<Session>(new Signer(key), purpose).seal({
     id: randomId(),
     host,
     claims: JSON.stringify({ iss: ISSUER, aud: CLIENT_ID, sub: 'alice' }),
@@ -49,5 +49,5 @@ export function sessionCookie(host: string): string {
     endsAtMs: inAnHourMs,
     replica: randomId(),
   });
-  return `trickster-oidc-${hash('sha256', `${POLICY} `).slice(0, 8)}-0=1.${sealed}`;
+  return `trickster-oidc-${hash('sha256', `${policy} `).slice(0, 8)}-0=1.${sealed}`;
 }

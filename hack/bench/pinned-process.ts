@@ -43,6 +43,10 @@ export function pinned(core: Cores, command: readonly string[]): readonly [strin
   return ['nice', '-n', '-20', 'taskset', '-c', String(core), ...command];
 }
 
+export function logFileOf(name: string): string {
+  return path.join(BUILD, 'log', `${name}.log`);
+}
+
 /** A program on one core. Its output goes to `build/bench/log/NAME.log`. */
 export class PinnedProcess {
   readonly name: string;
@@ -59,7 +63,7 @@ export class PinnedProcess {
   static async start(program: Program): Promise<PinnedProcess> {
     const { name, core, command, port, environment, deadlineMs = 15_000 } = program;
     mkdirSync(path.join(BUILD, 'log'), { recursive: true });
-    const log = openSync(path.join(BUILD, 'log', `${name}.log`), 'w');
+    const log = openSync(logFileOf(name), 'w');
     // nice and taskset become the program: the process id stays.
     const [first, ...rest] = pinned(core, command);
     const child = spawn(first, rest, {

@@ -11,6 +11,7 @@ const PACKAGES: Readonly<Record<string, string>> = {
   'ngx_stream_module.so': 'libnginx-mod-stream',
   'ngx_http_modsecurity_module.so':
     'libnginx-mod-http-modsecurity modsecurity-crs ?name(^libtcmalloc-minimal4)',
+  'ngx_http_brotli_filter_module.so': 'libnginx-mod-http-brotli-filter',
   'ngx_http_js_module.so': 'libnginx-mod-http-js',
   'ngx_http_lua_module.so': 'libnginx-mod-http-lua',
   haproxy: 'haproxy',

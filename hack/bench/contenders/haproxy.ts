@@ -9,7 +9,7 @@ export async function startHaproxy(setup: Setup): Promise<Contender> {
   const [http = 0, https = 0] = await freePorts(2);
   const file = path.join(setup.directory, 'haproxy.cfg');
   const body = sectionsOf(setup, http, https);
-  writeFileSync(file, frame(body));
+  writeFileSync(file, haproxyConfiguration(body));
   const process = await PinnedProcess.start({
     name: 'haproxy',
     core: PROXY_CORE,
@@ -30,7 +30,7 @@ function sectionsOf(setup: Setup, http: number, https: number): string {
   }
 }
 
-function frame(sections: string): string {
+export function haproxyConfiguration(sections: string): string {
   return `
 global
   nbthread 1

@@ -101,7 +101,14 @@ function sectionOf(setup: Setup, http: number, https: number): string {
   }
 }
 
-function frame({ directory, traffic, workers = 1, hasScripts }: Setup, section: string): string {
+/** A whole configuration for one worker, around directives of the `http` block. */
+export function nginxConfiguration(directory: string, directives: string): string {
+  return frame({ directory, traffic: 'http' }, httpSection({ directory }, directives));
+}
+
+type Frame = Pick<Setup, 'directory' | 'traffic' | 'workers' | 'hasScripts'>;
+
+function frame({ directory, traffic, workers = 1, hasScripts }: Frame, section: string): string {
   return `
 ${traffic === 'streams' ? 'load_module modules/ngx_stream_module.so;' : ''}
 ${traffic === 'waf' ? MODSECURITY_MODULES : ''}
@@ -125,7 +132,7 @@ stream {
 }`;
 }
 
-function httpSection({ directory }: Setup, servers: string): string {
+function httpSection({ directory }: Pick<Setup, 'directory'>, servers: string): string {
   return `
 http {
   access_log off;

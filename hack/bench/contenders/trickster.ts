@@ -47,7 +47,11 @@ const SETTINGS: Partial<Record<Traffic, object>> = {
  * `CANDIDATE=DIRECTORY` takes the place of `dist`.
  */
 export function startTrickster(setup: Setup): Promise<Contender> {
-  return start('trickster', path.resolve(process.env['CANDIDATE'] ?? path.join(ROOT, 'dist')), setup);
+  return start('trickster', candidateBuild(), setup);
+}
+
+export function candidateBuild(): string {
+  return path.resolve(process.env['CANDIDATE'] ?? path.join(ROOT, 'dist'));
 }
 
 /** Another build of the product: what `npm run build` made, in the directory that `BASELINE` names. */
@@ -114,7 +118,7 @@ function transportOf(name: 'trickster' | 'baseline'): string {
   return process.env['TRANSPORT'] ?? (name === 'baseline' ? 'auto' : 'epoll');
 }
 
-async function untilReady(child: PinnedProcess, management: number): Promise<void> {
+export async function untilReady(child: PinnedProcess, management: number): Promise<void> {
   await child.listens(management, START_DEADLINE_MS);
   while (performance.now() - child.startedAtMs < START_DEADLINE_MS) {
     const response = await fetch(`http://127.0.0.1:${management}/trickster/ready`);
@@ -156,7 +160,7 @@ function classDefaults({ hasHttp3, hasScripts }: Setup): object {
   return { addressing: 'pool', ...(hasHttp3 && { http3: true }), ...(hasScripts && { filters: true }) };
 }
 
-function profiling(): readonly string[] {
+export function profiling(): readonly string[] {
   const directory = process.env['CPU_PROFILE'];
   return directory === undefined ? [] : ['--cpu-prof', '--cpu-prof-dir', directory];
 }

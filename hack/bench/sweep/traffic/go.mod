@@ -1,0 +1,3 @@
+module sweep-traffic
+
+go 1.24
