@@ -5,6 +5,7 @@
  */
 import { crc32 } from 'node:zlib';
 import { restoredTerms } from '../sharing/restored-terms.js';
+import { termsOfNote } from '../sharing/storing-gate.js';
 import type { StoredResponse } from '../stored-response.js';
 import { copyBytes } from '../../transport/copy-bytes.js';
 
@@ -34,17 +35,7 @@ export function encodeRecord(key: string, { response, body }: StoredRecord): Buf
 export function encodeNote(key: string, text: string): Buffer {
   const body = Buffer.from(text);
   const nowMs = Date.now();
-  const terms = restoredTerms({
-    lifetimeMs: 0,
-    alwaysValidate: true,
-    mustRevalidate: true,
-    staleWhileRevalidateMs: 0,
-    staleIfErrorMs: 0,
-    negative: false,
-    withheld: [],
-    isAnonymous: false,
-    isCookieless: false,
-  });
+  const terms = termsOfNote(0);
   const head = { uri: key, status: 200, fields: [], tags: [], namespace: '', selectors: [], terms };
   const version = { length: body.length, etag: undefined, lastModified: undefined, dateMs: nowMs };
   return encodeRecord(key, {
