@@ -4,8 +4,8 @@ import { selects } from '../graph/references/label-selector.js';
 import { originalSecretKey } from '../ingress/copied-secrets.js';
 
 interface SecretOptions {
-  readonly secretNamespaces?: readonly string[];
-  readonly secretNamespaceSelector?: Readonly<Record<string, string>>;
+  readonly secretNamespaces?: readonly string[] | undefined;
+  readonly secretNamespaceSelector?: Readonly<Record<string, string>> | undefined;
 }
 
 /** Selects the namespaces whose Secrets the gateway may read. */

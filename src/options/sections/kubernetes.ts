@@ -65,8 +65,8 @@ export interface KubernetesOptions {
   readonly ingress: IngressOptions;
   readonly watchNamespaces?: readonly string[];
   readonly namespaceSelector?: Readonly<Record<string, string>>;
-  readonly secretNamespaces?: readonly string[];
-  readonly secretNamespaceSelector?: Readonly<Record<string, string>>;
+  readonly secretNamespaces?: readonly string[] | undefined;
+  readonly secretNamespaceSelector?: Readonly<Record<string, string>> | undefined;
   readonly allowedLocalNetworks: readonly string[];
   /** Each Service is given as `namespace/name`. */
   readonly sharedServices: readonly string[];
@@ -236,8 +236,8 @@ export const kubernetesSection = section(
     ingress: given.ingress,
     ...(given.watch_namespaces && { watchNamespaces: given.watch_namespaces }),
     ...(given.namespace_selector && { namespaceSelector: given.namespace_selector }),
-    ...(given.secret_namespace_selector && { secretNamespaceSelector: given.secret_namespace_selector }),
-    ...(given.secret_namespaces && { secretNamespaces: given.secret_namespaces }),
+    secretNamespaces: given.secret_namespaces,
+    secretNamespaceSelector: given.secret_namespace_selector,
     allowedLocalNetworks: given.allowed_local_networks ?? [],
     sharedServices: given.shared_services ?? [],
     allowsExternalNames: given.external_names,
