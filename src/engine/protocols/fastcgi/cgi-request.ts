@@ -4,10 +4,13 @@ import type { OutboundRequest, RequestSender } from '../../pipeline/exchange/bac
 import type { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
 import { BodyStore } from '../../pipeline/exchange/body/body-store.js';
 import { PlainRequestHead, type RequestHead } from '../../pipeline/exchange/message/heads.js';
-import { encodeBeginning, encodeBody } from './records.js';
+import { bodyBytesOf, encodeBeginning, writeBody } from './records.js';
 import { cgiVariables, scriptVariables, decodePath } from './cgi-variables.js';
+import { latin1Write } from '../../base/text/latin1.js';
+import { Block, BLOCK_END } from '../../pipeline/exchange/body/block-queue.js';
 
 const MAX_HELD_BYTES = 16 * 1024 * 1024;
+const EMPTY = Buffer.alloc(0);
 
 /**
  * Encodes a request as records. CGI needs the body length up front, so a body of unknown length is buffered until it
@@ -28,6 +31,8 @@ export class CgiRequest {
   /** Counts the first records from when they are encoded until the connection has sent them. */
   readonly #unsent: MemoryLease;
   #isOverBudget = false;
+  /** Holds the latest records of a streamed body. */
+  #block: Block | undefined = undefined;
 
   constructor({ head, sender }: OutboundRequest, settings: FastCgi) {
     this.sender = sender;
@@ -53,15 +58,21 @@ export class CgiRequest {
     this.#unsent.release();
   }
 
-  /** Returns the records that can be sent with this chunk, in a new buffer. */
+  /** The connection has taken all records so far. */
+  onSent(): void {
+    this.#block?.release();
+    this.#block = undefined;
+  }
+
+  /** Returns the records that can be sent with this chunk. They stay valid until `onSent`. */
   encode(chunk: BodyChunk): Buffer {
     const held = this.#held;
     this.isEnded = chunk.last;
-    if (!held) return encodeBody(chunk.view(), chunk.last);
+    if (!held) return this.#encodeMore(chunk.view());
     if (this.#head.contentLength >= 0) return this.#encodeFirst(chunk.view());
     this.#isOverBudget = !held.add(chunk) && !chunk.last;
     this.isCollected = chunk.last;
-    return Buffer.alloc(0);
+    return EMPTY;
   }
 
   /** A collected body that has not been encoded. */
@@ -81,11 +92,21 @@ export class CgiRequest {
     this.#held?.release();
     this.#held = undefined;
     this.#unsent.force(body.length);
-    return encodeBody(
-      body,
-      this.isEnded,
-      encodeBeginning(cgiVariables(this.#head, this.sender, this.#settings)),
-    );
+    const beginning = encodeBeginning(cgiVariables(this.#head, this.sender, this.#settings));
+    const records = Buffer.allocUnsafe(beginning.length + bodyBytesOf(body, this.isEnded));
+    writeBody(body, this.isEnded, records, latin1Write(records, beginning, 0));
+    return records;
+  }
+
+  #encodeMore(body: Buffer): Buffer {
+    const length = bodyBytesOf(body, this.isEnded);
+    if (length === 0) return EMPTY;
+    const records =
+      this.#block || length > BLOCK_END
+        ? Buffer.allocUnsafe(length)
+        : (this.#block = new Block()).buffer.subarray(0, length);
+    writeBody(body, this.isEnded, records, 0);
+    return records;
   }
 }
 
@@ -95,7 +116,7 @@ function namesScript(head: RequestHead, sender: RequestSender | undefined, setti
   if (scriptSuffix === undefined) return true;
   const name =
     params?.['SCRIPT_NAME'] === undefined
-      ? scriptVariables(decodePath(head.path.slice(0, head.queryStart)), settings)['SCRIPT_NAME']
+      ? scriptVariables(decodePath(head.path.slice(0, head.queryStart)), settings).SCRIPT_NAME
       : cgiVariables(head, sender, settings).get('SCRIPT_NAME');
   return name?.endsWith(scriptSuffix) === true;
 }

@@ -41,6 +41,7 @@ import {
   backendConnections,
   SHED,
 } from '../../pipeline/exchange/attempts/backend-connections.js';
+import type { Block } from '../../pipeline/exchange/body/block-queue.js';
 
 /** The options for connecting to an application. */
 export interface FastCgiOptions extends ConnectSettings {
@@ -83,6 +84,8 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
   readonly #buffer: ResponseBuffer;
   /** The handler has not finished with the last chunk that it was given. */
   #isHeldUp = false;
+  /** The bytes of that chunk. */
+  #unsent: Block | undefined = undefined;
   #isPaused = false;
   /** All of the response has been read. */
   #isComplete = false;
@@ -136,6 +139,7 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
 
   #write(bytes: Buffer): WriteOutcome {
     const outcome = (this.#connection ??= this.#connect()).write(bytes);
+    if (outcome === WRITTEN) this.#request.onSent();
     this.isSending = outcome === PENDING || !this.#isConnected;
     return outcome;
   }
@@ -155,6 +159,8 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
   resume(): void {
     if (!this.#isHeldUp) return;
     this.#isHeldUp = false;
+    this.#unsent?.release();
+    this.#unsent = undefined;
     this.#flush();
   }
 
@@ -168,6 +174,7 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
 
   abort(): void {
     this.#handler = undefined;
+    this.#unsent = undefined;
     this.#buffer.release();
     // A script whose response is complete runs to its end, whatever its client does.
     if (!this.#silence) this.#disconnect();
@@ -227,6 +234,7 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
 
   onDrain(): void {
     this.isSending = false;
+    this.#request.onSent();
     this.#request.release();
     this.#handler?.onUpstreamDrain();
   }
@@ -270,26 +278,30 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
 
   #onPart({ head, body, isLast }: ResponsePart): void {
     if (isLast) this.#onComplete();
-    if (this.#isHeldUp) this.#buffer.push(body);
-    else if (head || isLast || body.length > 0) this.#deliver(head, body);
-    this.#pace();
+    this.#buffer.push(body);
+    if (head) this.#deliver(head);
+    this.#flush();
   }
 
   #flush(): void {
     while (this.#handler && !this.#isHeldUp && (!this.#buffer.isEmpty || this.#isComplete))
-      this.#deliver(undefined, this.#buffer.shift());
+      this.#deliver(undefined);
+    this.#buffer.charge();
     this.#pace();
   }
 
-  #deliver(head: ResponseHead | undefined, body: Buffer): void {
+  #deliver(head: ResponseHead | undefined): void {
     const handler = this.#handler;
     if (!handler) return;
+    const block = this.#buffer.shift();
     const isLast = this.#isComplete && this.#buffer.isEmpty;
     if (isLast) this.abort();
-    const chunk = new BodyChunk().set(body, 0, body.length, isLast);
+    const chunk = block?.toChunk(isLast) ?? new BodyChunk().clear(isLast);
     const outcome = head ? handler.onUpstreamHead(head, chunk) : handler.onUpstreamData(chunk);
     this.#isHeldUp = outcome === PENDING;
-    if (outcome === FAILED) this.abort();
+    if (outcome === WRITTEN) block?.release();
+    else if (outcome === FAILED) this.abort();
+    else this.#unsent = block;
   }
 
   /** Without room in the buffer, the application waits for the client. */
