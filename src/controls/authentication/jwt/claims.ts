@@ -25,10 +25,17 @@ declare global {
   }
 }
 
-/** The claims of a verified token, with each number as it is written. As a double, an ID above 2^53 equals its neighbours. */
-export function exactClaimsOf(token: string): JWTPayload {
+/** Finds every number of a JSON text that a double may not print as it is written, and some strings. */
+const INEXACT_NUMBER = /[:,[]\s*(?:-|\d{16}|\d{1,15}[.e])/i;
+
+/**
+ * The claims of a verified token, with each number as it is written. As a double, an ID above 2^53 equals its neighbours.
+ * `parsed` is returned if it already has them so.
+ */
+export function exactClaimsOf(token: string, parsed?: JWTPayload): JWTPayload {
   const [, payload = ''] = token.split('.');
-  return parseClaims(Buffer.from(payload, 'base64url').toString());
+  const json = Buffer.from(payload, 'base64url').toString();
+  return parsed && !INEXACT_NUMBER.test(json) ? parsed : parseClaims(json);
 }
 
 /** Parses a JSON object of claims, and keeps each number as it is written. */

@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import type { errors, JWTVerifyOptions, JWTVerifyResult } from 'jose';
+import type { JWTVerifyResult } from 'jose';
 import { jose, KeysUnavailable, type SigningKeys } from './signing-keys.js';
 
 import type { AuthExchange } from '../../../engine/pipeline/exchange/exchange.js';
@@ -32,6 +32,9 @@ import {
   unmetRequirement,
   withoutUnverifiedEmail,
 } from './claims.js';
+import { lazy } from '../../../shared/util/lazy.js';
+import { RecentTokens } from './recent-tokens.js';
+import { TokenVerifier } from './token-verifier.js';
 
 export interface TrustedIssuer {
   /** If undefined, any issuer is accepted. */
@@ -55,6 +58,12 @@ export interface JwtOptions extends TrustedIssuer, ClaimRules {
   readonly now: () => number;
 }
 
+interface Issuer extends Pick<TrustedIssuer, 'issuer' | 'audiences'> {
+  readonly verifier: TokenVerifier;
+}
+
+const recentTokens = lazy(() => new RecentTokens());
+
 const MAX_REMEMBERED = 20_000;
 /** In characters. */
 const LONGEST_DIGEST = 44;
@@ -63,7 +72,7 @@ const LONGEST_KEY = 1_500;
 const LONGEST_MS = 3_600_000;
 
 /**
- * Authenticates JSON Web Tokens (RFC 7519) as bearer tokens (RFC 6750). A valid token is verified once, then cached
+ * Authenticates JSON Web Tokens (RFC 7519) as bearer tokens (RFC 6750). A valid token that is used again is cached
  * until it expires.
  */
 export class JwtAuthenticator implements Authenticator {
@@ -73,6 +82,8 @@ export class JwtAuthenticator implements Authenticator {
   readonly #options: JwtOptions;
   readonly #challenge: string;
   readonly #keySets: readonly SigningKeys[];
+  readonly #issuer: Issuer;
+  readonly #additionalIssuers: readonly Issuer[];
   readonly #verdicts = new ExpiringMap<Verdict>(MAX_REMEMBERED);
   #revision = 0;
 
@@ -91,6 +102,8 @@ export class JwtAuthenticator implements Authenticator {
       claimHeaders.map(({ header }) => header),
       places.flatMap((one) => headerOf(one) ?? []),
     );
+    this.#issuer = withVerifier(options, options);
+    this.#additionalIssuers = additionalIssuers.map((one) => withVerifier(one, options));
     this.#keySets = [...new Set([options, ...additionalIssuers].map(({ keys }) => keys))];
   }
 
@@ -109,8 +122,8 @@ export class JwtAuthenticator implements Authenticator {
           for (const place of places) removeOtherTokens(place, exchange.request, token);
         return verdict;
       };
-      const cached = this.#verdicts.get(key, now());
-      return cached ? finish(cached) : this.#verify(token, key, location).then(finish);
+      const verdict = this.#verdicts.get(key, now()) ?? this.#verify(token, key, location);
+      return verdict instanceof Promise ? verdict.then(finish) : finish(verdict);
     }
     // RFC 6750 section 3.1: a request without a token gets no error code.
     return denial(401, 'the token is missing', this.#challenge);
@@ -131,48 +144,60 @@ export class JwtAuthenticator implements Authenticator {
     this.#verdicts.clear();
   }
 
-  /** The unverified `iss` only selects the keys, so one issuer cannot sign for another. */
-  async #verified(token: string): Promise<JWTVerifyResult> {
-    const { additionalIssuers = [], algorithms, leewaySeconds, requiredClaims, now } = this.#options;
-    const { iss } = jose().decodeJwt(token);
-    const { issuer, audiences, keys } = additionalIssuers.find((one) => one.issuer === iss) ?? this.#options;
-    const result = await verified(token, keys, {
-      algorithms: [...algorithms],
-      clockTolerance: leewaySeconds,
-      ...(audiences.length > 0 && { audience: [...audiences] }),
-      ...(issuer !== undefined && { issuer }),
-      get currentDate() {
-        return new Date(now());
-      },
-    });
-    // RFC 7519 section 4.1.3: a recipient that does not identify itself with a value of `aud` must reject the token.
-    const { payload } = result;
-    if (payload.aud !== undefined && audiences.length === 0 && !restrictsByClaim(requiredClaims))
-      throw new (jose().errors.JWTClaimValidationFailed)('no audience is configured', payload, 'aud');
-    return result;
-  }
-
-  async #verify(token: string, key: string, location: TokenLocation): Promise<Verdict> {
-    const { leewaySeconds, allowIdTokens = false, now } = this.#options;
+  #verify(token: string, key: string, location: TokenLocation): Verdict | Promise<Verdict> {
     try {
-      const result = await this.#verified(token);
-      const { payload } = result;
-      const verdict =
-        !allowIdTokens && isIdToken(result)
-          ? this.#refusal(401, 'invalid_token', 'the token is an ID token, not an access token')
-          : this.#evaluate(token, location);
-      const expiresAt = ((payload.exp ?? Infinity) + leewaySeconds) * 1000;
-      // If the keys changed meanwhile, either the new keys verified the token or the next request clears the cache.
-      this.#verdicts.set(key, verdict, Math.min(expiresAt, now() + LONGEST_MS));
-      return verdict;
+      const issuer = this.#issuerOf(token);
+      const judge = (result: JWTVerifyResult, isKept: boolean): Verdict => {
+        this.#checkAudience(result, issuer);
+        const verdict = this.#evaluate(token, result, location);
+        if (isKept) this.#remember(key, verdict, result);
+        return verdict;
+      };
+      const result = issuer.verifier.verifyAtOnce(token);
+      // Keeping a token that is used only once would cost more than verifying it.
+      if (result) return judge(result, recentTokens().repeats(token));
+      return issuer.verifier
+        .verify(token)
+        .then((later) => judge(later, true))
+        .catch((error: unknown) => this.#failure(error));
     } catch (error) {
-      if (error instanceof KeysUnavailable) return denial(503, error.message);
-      return this.#refusal(401, 'invalid_token', reasonOf(error));
+      return this.#failure(error);
     }
   }
 
-  #evaluate(token: string, location: TokenLocation): Verdict {
-    const claims = exactClaimsOf(token);
+  /** The unverified `iss` only selects the keys, so one issuer cannot sign for another. */
+  #issuerOf(token: string): Issuer {
+    if (this.#additionalIssuers.length === 0) return this.#issuer;
+    const { iss } = jose().decodeJwt(token);
+    return this.#additionalIssuers.find((one) => one.issuer === iss) ?? this.#issuer;
+  }
+
+  /** RFC 7519 section 4.1.3: a recipient that does not identify itself with a value of `aud` must reject the token. */
+  #checkAudience({ payload }: JWTVerifyResult, { audiences }: Issuer): void {
+    if (
+      payload.aud !== undefined &&
+      audiences.length === 0 &&
+      !restrictsByClaim(this.#options.requiredClaims)
+    )
+      throw new (jose().errors.JWTClaimValidationFailed)('no audience is configured', payload, 'aud');
+  }
+
+  #remember(key: string, verdict: Verdict, { payload }: JWTVerifyResult): void {
+    const { leewaySeconds, now } = this.#options;
+    const expiresAt = ((payload.exp ?? Infinity) + leewaySeconds) * 1000;
+    // If the keys changed meanwhile, either the new keys verified the token or the next request clears the cache.
+    this.#verdicts.set(key, verdict, Math.min(expiresAt, now() + LONGEST_MS));
+  }
+
+  #failure(error: unknown): Denial {
+    if (error instanceof KeysUnavailable) return denial(503, error.message);
+    return this.#refusal(401, 'invalid_token', reasonOf(error));
+  }
+
+  #evaluate(token: string, result: JWTVerifyResult, location: TokenLocation): Verdict {
+    if (this.#options.allowIdTokens !== true && isIdToken(result))
+      return this.#refusal(401, 'invalid_token', 'the token is an ID token, not an access token');
+    const claims = exactClaimsOf(token, result.payload);
     const { claimHeaders, requiredClaims, scopes, userClaim } = this.#options;
     if (missingScopes(claims, scopes).length > 0) {
       const wanted = `scope=${quoted(scopes.join(' '))}`;
@@ -200,6 +225,22 @@ export class JwtAuthenticator implements Authenticator {
   }
 }
 
+function withVerifier(
+  { issuer, audiences, keys }: TrustedIssuer,
+  { algorithms, leewaySeconds, now }: JwtOptions,
+): Issuer {
+  const verifier = new TokenVerifier(keys, {
+    algorithms: [...algorithms],
+    clockTolerance: leewaySeconds,
+    ...(audiences.length > 0 && { audience: [...audiences] }),
+    ...(issuer !== undefined && { issuer }),
+    get currentDate() {
+      return new Date(now());
+    },
+  });
+  return { issuer, audiences, verifier };
+}
+
 /**
  * An ID token has the client as its audience and proves a login, not access to an API (RFC 8725 section 3.12). Keycloak
  * and Cognito label their tokens. Otherwise, claims of a login mark one, unless it has the type or scopes of an access token.
@@ -221,35 +262,6 @@ function keyOf(token: string): string {
   return token.length > LONGEST_DIGEST && token.length <= LONGEST_KEY
     ? token
     : hash('sha256', token, 'base64');
-}
-
-async function verified(
-  token: string,
-  { find }: SigningKeys,
-  options: JWTVerifyOptions,
-): Promise<JWTVerifyResult> {
-  try {
-    return await jose().jwtVerify(token, find, options);
-  } catch (error) {
-    if (error instanceof jose().errors.JWKSMultipleMatchingKeys) return verifiedByAny(token, error, options);
-    throw error;
-  }
-}
-
-/** The token names no key, so every suitable key is tried. */
-async function verifiedByAny(
-  token: string,
-  keys: errors.JWKSMultipleMatchingKeys,
-  options: JWTVerifyOptions,
-): Promise<JWTVerifyResult> {
-  for await (const key of keys) {
-    try {
-      return await jose().jwtVerify(token, key, options);
-    } catch (fault) {
-      if (!(fault instanceof jose().errors.JWSSignatureVerificationFailed)) throw fault;
-    }
-  }
-  throw new (jose().errors.JWSSignatureVerificationFailed)();
 }
 
 /** Tells the client what is wrong, without revealing the expected value. */
