@@ -79,13 +79,19 @@ function withRe2(source: string, isAnchored: boolean): Matcher {
   const size = regex.programSize();
   const names = new Map(Object.entries<number>(regex.namedGroups()));
   const length = regex.groupCount() + 1;
+  let hasMatchedLast = false;
   return {
     size,
     test: (text) => regex.testExact(interruptible(text, size)),
     match: (text) => {
+      // Without groups, re2js uses its automaton, which rules out a text several times as fast.
+      if (!isAnchored && !hasMatchedLast && !regex.test(interruptible(text, size))) return undefined;
       const matcher = regex.matcher(interruptible(text, size));
-      if (!(isAnchored ? matcher.matches() : matcher.find())) return undefined;
-      return { groups: Array.from({ length }, (_, group) => matcher.group(group) ?? ''), names };
+      hasMatchedLast = isAnchored ? matcher.matches() : matcher.find();
+      if (!hasMatchedLast) return undefined;
+      const groups: string[] = [];
+      while (groups.length < length) groups.push(matcher.group(groups.length) ?? '');
+      return { groups, names };
     },
   };
 }
