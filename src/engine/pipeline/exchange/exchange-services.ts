@@ -7,6 +7,7 @@ import type { Router } from './route/router.js';
 import type { BackendQueues } from './queue/backend-queues.js';
 import type { Exchange } from './exchange.js';
 import type { LoadShedder } from './load-shedder.js';
+import type { InlineEncoders } from './compression/inline-encoders.js';
 
 /** The services that the exchanges of a worker share. */
 export interface ExchangeServices {
@@ -25,6 +26,8 @@ export interface ExchangeServices {
   readonly cache: ResponseCache | undefined;
   /** Tells whether an access control was edited after `time`, which is a value of `performance.now()`. */
   readonly controls?: { changedSince(key: string, time: number): boolean };
+  /** If undefined, responses are compressed on the thread pool. */
+  readonly encoders?: InlineEncoders | undefined;
   readonly sampler?: ExchangeSampler;
   readonly queues?: BackendQueues;
   readonly observer: ExchangeObserver;

@@ -43,6 +43,7 @@ import { mergeGuards } from '../../../shared/ir/merge-guards.js';
 import { CacheOwners } from './cache-owners.js';
 import { perObject } from '../../../shared/util/lazy.js';
 import type { HttpRule } from '../../../shared/ir/http.js';
+import { InlineEncoders } from '../../pipeline/exchange/compression/inline-encoders.js';
 
 interface HttpPlaneServices {
   readonly wheel: TimerWheel;
@@ -191,7 +192,7 @@ export class HttpPlane {
     return services;
   }
 
-  #createRunner({ counters, bus, overload }: DataPlaneInit): HttpExchangeRunner {
+  #createRunner({ counters, bus, overload, transport, logger }: DataPlaneInit): HttpExchangeRunner {
     const { observer, wheel, caches } = this.#services;
     const services = {
       router: this.#router,
@@ -200,6 +201,8 @@ export class HttpPlane {
       // The cache uses the runner for background fetches, and the runner uses the cache, so one is assigned
       // late.
       cache: undefined as ResponseCache | undefined,
+      // The `net` transport stands for a Node.js whose internals cannot be used.
+      encoders: transport.name === 'net' ? undefined : new InlineEncoders(logger),
       sampler: new TrafficSampler(bus),
       queues: this.#queues,
       challenges: undefined as ExchangeServices['challenges'],

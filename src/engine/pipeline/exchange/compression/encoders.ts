@@ -5,13 +5,15 @@ import type { ContentCoding } from '../../../../shared/ir/http.js';
 const { constants } = zlib;
 
 interface Encoder {
-  /** Compresses a small, complete body on the event loop, which costs less than a round trip to the thread pool. */
-  readonly whole: (body: Buffer) => Buffer;
   /**
    * Creates the encoder for one streamed response. It flushes after every chunk, so that streamed events are
-   * not delayed.
+   * not delayed. `chunkSize` is the size of its output buffers.
    */
-  readonly stream: () => Transform;
+  readonly stream: (chunkSize?: number) => Transform;
+  /** The library's operations that flush a stream, and that end it. */
+  readonly flush: number;
+  readonly finish: number;
+  readonly decode: (body: Buffer) => Buffer;
   /** The memory that such a stream takes, with one chunk of input and output. */
   readonly streamBytes: number;
   /** Creates the encoder for a copy that is compressed once and stored in the cache. */
@@ -40,29 +42,28 @@ const STORED_ZSTD = {
 
 export const ENCODERS: Readonly<Record<ContentCoding, Encoder>> = {
   gzip: {
-    whole: (body) => zlib.gzipSync(body, { ...GZIP, chunkSize: outputBytesOf(body) }),
-    stream: () => zlib.createGzip({ ...GZIP, flush: constants.Z_SYNC_FLUSH }),
+    stream: (chunkSize) => zlib.createGzip({ ...GZIP, chunkSize, flush: constants.Z_SYNC_FLUSH }),
+    flush: constants.Z_SYNC_FLUSH,
+    finish: constants.Z_FINISH,
+    decode: zlib.gunzipSync,
     streamBytes: 512 * KIB,
     stored: () => zlib.createGzip(STORED_GZIP),
   },
   br: {
-    whole: (body) => zlib.brotliCompressSync(body, { ...BROTLI, chunkSize: outputBytesOf(body) }),
-    stream: () => zlib.createBrotliCompress({ ...BROTLI, flush: constants.BROTLI_OPERATION_FLUSH }),
+    stream: (chunkSize) =>
+      zlib.createBrotliCompress({ ...BROTLI, chunkSize, flush: constants.BROTLI_OPERATION_FLUSH }),
+    flush: constants.BROTLI_OPERATION_FLUSH,
+    finish: constants.BROTLI_OPERATION_FINISH,
+    decode: zlib.brotliDecompressSync,
     streamBytes: 1536 * KIB,
     stored: () => zlib.createBrotliCompress(STORED_BROTLI),
   },
   zstd: {
-    whole: (body) => zlib.zstdCompressSync(body, { ...ZSTD, chunkSize: outputBytesOf(body) }),
-    stream: () => zlib.createZstdCompress({ ...ZSTD, flush: constants.ZSTD_e_flush }),
+    stream: (chunkSize) => zlib.createZstdCompress({ ...ZSTD, chunkSize, flush: constants.ZSTD_e_flush }),
+    flush: constants.ZSTD_e_flush,
+    finish: constants.ZSTD_e_end,
+    decode: zlib.zstdDecompressSync,
     streamBytes: 1280 * KIB,
     stored: () => zlib.createZstdCompress(STORED_ZSTD),
   },
 };
-
-/** The largest body that is compressed synchronously (`Encoder.whole`), which blocks the event loop for 1 to 2 ms. */
-export const MAX_WHOLE_BYTES = 128 * KIB;
-
-/** Most text fits into one output buffer of this size, so it need not be concatenated. */
-function outputBytesOf({ length }: Buffer): number {
-  return KIB + (length >> 1);
-}

@@ -4,9 +4,12 @@ import type { Compression, ContentCoding } from '../../../../shared/ir/http.js';
 import { MemoryLease } from '../../../../shared/util/memory-budget.js';
 import { FAILED, PENDING, WRITTEN, type FileSpan, type WriteOutcome } from '../../../transport/transport.js';
 import type { ResponsePace } from '../body/byte-allowance.js';
-import { CompressedStream } from '../body/compressed-stream.js';
+import { type Block, BLOCK_BYTES } from '../body/block-queue.js';
+import { CompressedStream, failCompression } from '../compression/compressed-stream.js';
+import type { InlineEncoder } from '../compression/inline-encoders.js';
+import { ThreadPoolStream } from '../compression/thread-pool-stream.js';
 import { alignNotModified, CompressibleHead, invitesSharedCaches } from '../compression/compressible-head.js';
-import { ENCODERS, MAX_WHOLE_BYTES } from '../compression/encoders.js';
+import { ENCODERS } from '../compression/encoders.js';
 import { codingFor } from '../message/content-codings.js';
 import type { Termination } from '../exchange-record.js';
 import type { ResponseSource, StoredBody, BodyFilter } from '../exchange.js';
@@ -63,7 +66,7 @@ export class ClientResponse implements Carrier {
   /** The pacing wrapper of the stream, if the response's bandwidth is limited. */
   #paced: PacedStream | undefined = undefined;
   /** The compressing wrapper, if the response is compressed. Compression comes before pacing. */
-  #compressed: CompressedStream | undefined = undefined;
+  #compressed: CompressedStream | ThreadPoolStream | undefined = undefined;
   #paces: readonly ResponsePace[] = NO_PACES;
   #bodyFilter: BodyFilter | undefined = undefined;
 
@@ -368,25 +371,53 @@ export class ClientResponse implements Carrier {
   /** Compresses for this client alone. If memory or CPU time is short, the body is sent as it is. */
   #compress(heads: CompressibleHead, coding: ContentCoding, chunk: BodyChunk): WriteOutcome {
     const exchange = this.#exchange;
-    const isWhole = chunk.last && chunk.length <= MAX_WHOLE_BYTES && !this.#bodyFilter;
-    const memory = new MemoryLease('compression', exchange.rule?.namespace);
-    if (
-      (exchange.services.shedder?.skipsCompression === true && !invitesSharedCaches(heads.plain.fields)) ||
-      !memory.grow(isWhole ? chunk.length : ENCODERS[coding].streamBytes)
-    )
+    const isWhole = chunk.last && chunk.length <= BLOCK_BYTES && !this.#bodyFilter;
+    if (!this.#affordsCompression(heads, isWhole ? chunk.length : ENCODERS[coding].streamBytes))
       return this.#sendHead(heads.plain, chunk);
+    const encoder = exchange.services.encoders?.open(coding);
+    if (encoder && isWhole) return this.#compressWhole(heads, coding, encoder, chunk);
+    this.#compressed = encoder
+      ? new CompressedStream(exchange.stream, exchange, encoder)
+      : new ThreadPoolStream(exchange.stream, exchange, coding);
+    exchange.stream = this.#compressed;
+    return this.#sendHead(heads.encoded(coding, -1), chunk);
+  }
+
+  /** If it returns true, the memory is reserved until the exchange ends. */
+  #affordsCompression({ plain }: CompressibleHead, bytes: number): boolean {
+    const exchange = this.#exchange;
+    if (exchange.services.shedder?.skipsCompression === true && !invitesSharedCaches(plain.fields))
+      return false;
+    const memory = new MemoryLease('compression', exchange.rule?.namespace);
+    if (!memory.grow(bytes)) return false;
     exchange.atEnd(() => {
       memory.release();
     });
-    if (!isWhole) {
-      this.#compressed = new CompressedStream(exchange.stream, exchange, coding);
-      exchange.stream = this.#compressed;
-      return this.#sendHead(heads.encoded(coding, -1), chunk);
+    return true;
+  }
+
+  /** A small, complete body gets a `Content-Length`. */
+  #compressWhole(
+    heads: CompressibleHead,
+    coding: ContentCoding,
+    encoder: InlineEncoder,
+    chunk: BodyChunk,
+  ): WriteOutcome {
+    const exchange = this.#exchange;
+    let block: Block;
+    try {
+      block = encoder.encode(chunk);
+    } catch (error) {
+      encoder.close();
+      failCompression(exchange.stream, exchange, error);
+      return FAILED;
     }
-    const body = ENCODERS[coding].whole(chunk.view());
+    const body = block.toChunk(true);
     this.source ??= UNTIL_DRAINED;
     exchange.responseBytes = chunk.length - body.length;
-    return this.#sendHead(heads.encoded(coding, body.length), scratch.set(body, 0, body.length, true));
+    const outcome = this.#sendHead(heads.encoded(coding, body.length), body);
+    if (outcome === WRITTEN) block.release();
+    return outcome;
   }
 
   /** Replaces a backend's or cached response with a custom error page, and discards its body. */

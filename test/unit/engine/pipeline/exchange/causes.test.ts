@@ -64,7 +64,7 @@ describe('the cause of an exchange', () => {
     expect(outcomeOf(one)).to.deep.equal(['cpu-limit', 503, 'proxy_internal_response']);
   });
 
-  it('names an encoder that fails', async () => {
+  it('names an encoder that fails on the thread pool', async () => {
     const compression = { codings: ['gzip'], contentTypes: ['*'], minBytes: 0 } as const;
     const { exchange, client } = exchangeBetween({ rule: { compression } });
     exchange.request.fields.add('accept-encoding', 'gzip');

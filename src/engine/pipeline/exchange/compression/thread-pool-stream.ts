@@ -1,24 +1,21 @@
 import type { Transform } from 'node:stream';
 
-import { reportCause } from '../../../../shared/causes/report-cause.js';
 import type { ContentCoding } from '../../../../shared/ir/http.js';
 import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../../../transport/transport.js';
-import { ENCODERS } from '../compression/encoders.js';
+import { ENCODERS } from './encoders.js';
 import type { DownstreamStream } from '../downstream/downstream.js';
-import type { InboundExchange } from '../exchange.js';
 import type { Fields } from '../message/fields.js';
 import type { ResponseHead } from '../message/heads.js';
-import { BodyChunk } from './body-chunk.js';
-import { StreamWrapper } from './stream-wrapper.js';
-
-type Owner = Pick<InboundExchange, 'onResponseDrain' | 'onRequestAbort'>;
+import { BodyChunk } from '../body/body-chunk.js';
+import { StreamWrapper } from '../body/stream-wrapper.js';
+import { failCompression, type StreamOwner } from './compressed-stream.js';
 
 /**
- * Compresses the body between an exchange and its client, off the event loop. Until a chunk is sent, its
- * producer waits as it would for a slow client.
+ * The fallback for `CompressedStream`, which uses only Node's documented streams. Until a chunk is sent, its producer
+ * waits as it would for a slow client.
  */
-export class CompressedStream extends StreamWrapper {
-  readonly #exchange: Owner;
+export class ThreadPoolStream extends StreamWrapper {
+  readonly #exchange: StreamOwner;
   readonly #encoder: Transform;
   readonly #output: Buffer[] = [];
   /** The response head, held until the first compressed bytes are ready. */
@@ -32,18 +29,15 @@ export class CompressedStream extends StreamWrapper {
   #isHeldUp = false;
   #isReleased = false;
 
-  constructor(stream: DownstreamStream, exchange: Owner, coding: ContentCoding) {
+  constructor(stream: DownstreamStream, exchange: StreamOwner, coding: ContentCoding) {
     super(stream);
     this.#exchange = exchange;
     this.#encoder = ENCODERS[coding]
       .stream()
       .on('data', (bytes: Buffer) => this.#output.push(bytes))
       .on('end', this.#onEncoded)
-      .on('error', ({ message }) => {
-        if (this.#isReleased) return;
-        stream.abort();
-        reportCause('compression-failed', stream.context, message);
-        exchange.onRequestAbort(`the response cannot be compressed: ${message}`, 'compression-failed');
+      .on('error', (error) => {
+        if (!this.#isReleased) failCompression(stream, exchange, error);
       });
   }
 
