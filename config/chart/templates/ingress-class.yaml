@@ -5,7 +5,7 @@ metadata:
   name: {{ .Values.ingressClass.name }}
 spec:
   controller: {{ .Values.controllerName }}
-  {{- with omit .Values.gatewayClass.parameters "addressing" }}
+  {{- with omit (.Values.gatewayClass.parameters | default dict) "addressing" }}
   parameters:
     kind: ConfigMap
     scope: Namespace
