@@ -80,6 +80,10 @@ function isForbidden(event: AuditEvent): boolean {
   return event.annotations?.['authorization.k8s.io/decision'] === 'forbid';
 }
 
+function requestOf({ verb, requestURI }: AuditEvent): string {
+  return `${verb} ${requestURI.replace(/\?.*/, '')}`;
+}
+
 function signature(verb: string, event: AuditEvent): string {
   const { apiGroup = '', resource = '', subresource } = event.objectRef ?? {};
   return `${verb} ${resource}${subresource === undefined ? '' : `/${subresource}`} (${apiGroup || 'core'})`;
@@ -95,7 +99,11 @@ function allowed(rules: readonly Rule[]): Set<string> {
 }
 
 const events = requests();
-const refused = new Set(events.filter(isForbidden).flatMap(signatures));
+// An API server that has just restarted refuses everything until it has read the roles.
+const granted = new Set(events.filter((event) => !isForbidden(event)).map(requestOf));
+const refused = new Set(
+  events.filter((event) => isForbidden(event) && !granted.has(requestOf(event))).flatMap(signatures),
+);
 const received = new Set(events.flatMap(signatures));
 const permitted = allowed(boundRules());
 /** Policies of other products can only be requested where they are installed. */

@@ -1,11 +1,13 @@
 commands:
   # A new release with every narrowing value becomes ready, although it does not watch its own namespace.
+  # Class parameters would be in that namespace, so it has none.
   - run: |
       . "$REPOSITORY/test/e2e/cases/50-helm/release.sh"
       kubectl create namespace helm-shop
       kubectl create namespace helm-blog
       h4 install --skip-crds --set replicas=1 --set confineServiceWrites=true --set config.mgmt.shutdown_delay=0s \
-        --set 'watchNamespaces={helm-shop,helm-blog}' --set 'secretNamespaces={helm-shop,helm-blog}'
+        --set 'watchNamespaces={helm-shop,helm-blog}' --set 'secretNamespaces={helm-shop,helm-blog}' \
+        --set gatewayClass.parameters=null
       k rollout status deployment/edge-trickster-gateway --timeout=150s
     timeout: 240
   # A pod that still watched the Secrets of the removed namespace would hold back the objects of that namespace.
