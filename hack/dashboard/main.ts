@@ -18,6 +18,7 @@ import {
   checkViews,
   type Session,
 } from './checks.js';
+import { checkExplain } from './explain.js';
 import { checkLongNames } from './long-names.js';
 
 const HAS_SCREENSHOTS = process.env['SCREENSHOTS'] === '1';
@@ -64,6 +65,7 @@ try {
   await checkMergedReplicas(sessionOf(busy));
   await checkRemoteAccess(sessionOf(busy), TOKEN);
   stopTraffic();
+  await checkExplain(sessionOf(busy));
   await checkDetections(sessionOf(busy));
   await checkFirewall(sessionOf(busy));
   await checkFirewallTuning(sessionOf(busy));

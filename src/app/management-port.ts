@@ -31,6 +31,7 @@ import type { MetricsOptions } from '../options/sections/metrics.js';
 import { TOKENS } from '../control-plane/tokens.js';
 import { productVersion } from '../shared/util/version.js';
 import { Advisor } from '../operations/advice/advisor.js';
+import { DRY_RUN_CONTROLS } from '../controls/dry-run-controls.js';
 import { routeId, routeKeyPrefixes } from '../operations/diagnostics/object-ids.js';
 import { adviceHandlers } from '../operations/management/advice-handlers.js';
 import { defaultCacheBytes } from '../options/default-sizes.js';
@@ -271,6 +272,7 @@ function createDiagnostics(container: Container, state: ProcessState, firewall: 
     tiers: () => engine.caches(),
     storing: () => container.get(TOKENS.StoringReport).states,
     now: () => clock.now(),
+    controls: DRY_RUN_CONTROLS,
   });
 }
 

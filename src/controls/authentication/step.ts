@@ -1,15 +1,11 @@
 import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/compiled-control.js';
 import { CONTINUE, type StepOutcome } from '../../engine/pipeline/exchange/steps/step-outcome.js';
 import type { AuthExchange } from '../../engine/pipeline/exchange/exchange.js';
-import { AddressGuard } from '../ip-acl/step.js';
+import { addressAuthenticator } from './address-authenticator.js';
 import { apiKeyStep } from './api-key/step.js';
 import { authRequestStep } from './auth-request/step.js';
 import { AuthenticationGuard } from '../../engine/pipeline/exchange/authentication/authentication-guard.js';
-import {
-  ANONYMOUS,
-  type Authenticator,
-  denial,
-} from '../../engine/pipeline/exchange/authentication/authenticator.js';
+import type { Authenticator } from '../../engine/pipeline/exchange/authentication/authenticator.js';
 import type { MethodStep } from './authenticator.js';
 import { basicStep } from './basic/step.js';
 import { clientCertificateStep } from './client-certificate/step.js';
@@ -62,7 +58,7 @@ const METHODS: { readonly [M in Method as M['type']]: MethodStep<M> } = {
   'basic-auth': basicStep,
   'client-certificate': clientCertificateStep,
   'digest-auth': digestStep,
-  'ip-acl': { compile: (acl) => addressAuthenticator(new AddressGuard(acl)) },
+  'ip-acl': { compile: addressAuthenticator },
   jwt: jwtStep,
   oidc: oidcStep,
 };
@@ -103,13 +99,5 @@ function withAllCredentials(authenticator: Authenticator): Authenticator {
     serves,
     close: () => authenticator.close?.(),
     authenticate: (exchange) => withNothingHidden(exchange, () => authenticator.authenticate(exchange)),
-  };
-}
-
-function addressAuthenticator(guard: AddressGuard): Authenticator {
-  const refusal = { ...denial(403, 'the client IP is not allowed'), cause: 'ip-denied' } as const;
-  return {
-    identityFields: new IdentityFields([]),
-    authenticate: (exchange) => (guard.isAllowed(exchange) ? ANONYMOUS : refusal),
   };
 }

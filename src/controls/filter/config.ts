@@ -19,3 +19,8 @@ export interface FilterControl extends KeyedControl {
   /** Changes with the code and the parameters, so that the status shows no failure of an earlier version. */
   readonly revision: string;
 }
+
+/** The request headers that a filter changes. Undefined if they are unknown. */
+export function headersFilteredBy({ hooks }: Pick<FilterControl, 'hooks'>): readonly string[] | undefined {
+  return hooks.includes('onRequest') ? undefined : [];
+}

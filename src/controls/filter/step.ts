@@ -29,7 +29,7 @@ import type { SandboxPool } from '../../engine/scripting/sandbox/sandbox-pool.js
 import { type FilterLog, Sandbox } from '../../engine/scripting/sandbox/sandbox.js';
 import type { FilterFailureReport, FilterHook } from '../../shared/ir/filter-program.js';
 import { CPU_LIMIT_EXCEEDED, MAX_CPU_MS } from '../../shared/util/cpu-meter.js';
-import type { FilterControl } from './config.js';
+import { type FilterControl, headersFilteredBy } from './config.js';
 import { guardTrailers } from '../../engine/pipeline/exchange/message/field-spellings.js';
 import { isNotChecksum } from '../../engine/pipeline/exchange/message/request-trailers.js';
 import { Slot } from '../../engine/pipeline/exchange/slot.js';
@@ -81,7 +81,7 @@ class Filter implements CompiledControl {
   constructor(control: PlainControl<FilterControl>, services: ControlServices) {
     const { key, code, parameters, secrets } = control;
     this.hasResponseHook = control.hooks.includes('onResponse');
-    this.editedHeaders = control.hooks.includes('onRequest') ? undefined : [];
+    this.editedHeaders = headersFilteredBy(control);
     this.#control = control;
     this.#services = services.filters;
     this.#controlOf = services.control;

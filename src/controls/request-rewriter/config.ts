@@ -15,3 +15,12 @@ export interface Rewriter extends KeyedControl {
    */
   readonly instructions: readonly (readonly string[])[];
 }
+
+/** Undefined if the instructions change more than headers. */
+export function headersRewrittenBy({
+  instructions,
+}: Pick<Rewriter, 'instructions'>): readonly string[] | undefined {
+  return instructions.every(([what]) => what === 'header')
+    ? instructions.map((words) => words[2]?.toLowerCase() ?? '')
+    : undefined;
+}

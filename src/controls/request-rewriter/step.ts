@@ -11,7 +11,7 @@ import {
   instructionProblem,
   type RewriteInstruction,
 } from '../../shared/formats/http/rewrite-instruction.js';
-import type { Rewriter } from './config.js';
+import { headersRewrittenBy, type Rewriter } from './config.js';
 import { Template } from './template.js';
 import {
   hasUrlDerivedAuthority,
@@ -86,9 +86,7 @@ export class RequestRewriter implements CompiledControl {
       .flatMap(([, how, first = '', second = '']) =>
         how === 'replace' ? second : first.split(/\$(?:\d|\{\w+\})/),
       );
-    this.editedHeaders = instructions.every(([what]) => what === 'header')
-      ? instructions.map((words) => words[2]?.toLowerCase() ?? '')
-      : undefined;
+    this.editedHeaders = headersRewrittenBy({ instructions });
     const ofTarget = instructions.filter(([what = '']) => /^(path|params?)$/.test(what)).join();
     this.#derivesQueryFromUrl =
       /param|\?/.test(ofTarget) && !/\$\{(client_ip|request_id|host)\}/.test(ofTarget);

@@ -1,6 +1,8 @@
 import { overlayStoring } from '../../control-plane/status/overlay-storing.js';
 import type { TierState } from '../../engine/cache/tiers/tier-state.js';
 import type { EndpointFailure } from '../../engine/runtime/data-plane/backend-watch.js';
+import type { DryRunControls } from '../../engine/runtime/dry-run/dry-run-slots.js';
+import { hostnameOf } from '../../engine/pipeline/exchange/message/heads.js';
 import type { UpstreamHealth } from '../../shared/ir/endpoint-health.js';
 import { standbysOf } from '../../shared/ir/http.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
@@ -11,9 +13,10 @@ import { EXPIRY_WARNING_MS, type InventoryEntry } from '../management/api/certif
 import { bySeverity, type Problem } from '../management/api/overview.js';
 import type { Explanation, RelatedObjects, RouteDetail, RouteSummary } from '../management/api/routes.js';
 import { certificateInventory } from '../management/certificate-inventory.js';
+import type { ExplainedRequest } from '../management/explained-request.js';
 import type { KnownFailure } from './backend-failures.js';
 import { type EndpointState, EndpointStates } from './endpoint-states.js';
-import { type ExplainedRequest, explainRequest } from './explain.js';
+import { explainRequest } from './explain.js';
 import { backendId } from './object-ids.js';
 import { objectProblems, type PlannedObjects } from './object-problems.js';
 import { PolicyIndex } from './policy-index.js';
@@ -46,6 +49,10 @@ export interface DiagnosticSources {
   readonly tiers: () => readonly TierState[];
   readonly storing: () => readonly StoringState[];
   readonly now: () => number;
+  /** The access controls as `explain` runs them. */
+  readonly controls: DryRunControls;
+  /** Files do not tell whether a backend has endpoints. */
+  readonly assumesEndpoints?: boolean;
 }
 
 const MAX_AFFECTED_ROUTES = 100;
@@ -113,32 +120,35 @@ export class Diagnostics {
     if (!served) return undefined;
     const index = this.#index(served);
     const states = this.#endpointStates();
-    const explained = explainRequest(
-      served.configuration,
-      request,
-      this.#sources.storing(),
-      (route, rule, host) => index.rule(route, rule, states, host),
-    );
-    if (!explained.answers && !explained.lacksListener) return explained;
+    const { controls, assumesEndpoints = false } = this.#sources;
+    const { lacksListener, ...explained } = explainRequest(served.configuration, request, {
+      controls,
+      assumesEndpoints,
+      storing: this.#sources.storing(),
+      describeRule: (route, rule, host) => index.rule(route, rule, states, host),
+    });
+    if (!explained.answers && !lacksListener) return explained;
     const all = this.problems();
-    const refused = refusedListeners(request.url, served, all);
+    const url = new URL(request.url);
+    url.hostname = hostnameOf(request.authority);
+    const refused = refusedListeners(url, served, all);
     if (!explained.answers) {
-      const problems = [...refused.problems, ...problemsOfHost(request.url.hostname, served, all)];
+      const problems = [...refused.problems, ...problemsOfHost(url.hostname, served, all)];
       const problem = refused.sentences.join(' ') || explained.problem;
-      return { problem, ...(problems.length > 0 && { problems }) };
+      return { request: explained.request, problem, ...(problems.length > 0 && { problems }) };
     }
     const answers = explained.answers.map((answer) => {
-      const policies = [answer.rule, ...(answer.rule?.backends ?? [])].flatMap(
-        (part) => part?.policies ?? [],
-      );
+      const backends = answer.rule?.backends ?? [];
+      const policies = [answer.rule, ...backends].flatMap((part) => part?.policies ?? []);
+      const isOfRoute = ({ id, severity, subject }: Problem): boolean =>
+        (id !== undefined || severity === 'warning') &&
+        (subject === answer.routeId || policies.some((one) => one.id === subject));
+      const isOfBackend = ({ subject }: Problem): boolean =>
+        !assumesEndpoints && backends.some(({ id, share }) => id === subject && share > 0);
       const ofRoute =
         answer.routeId === undefined
-          ? problemsOfHost(request.url.hostname, served, all)
-          : all.filter(
-              ({ id, severity, subject }) =>
-                (id !== undefined || severity === 'warning') &&
-                (subject === answer.routeId || policies.some((one) => one.id === subject)),
-            );
+          ? problemsOfHost(url.hostname, served, all)
+          : all.filter((problem) => isOfRoute(problem) || isOfBackend(problem));
       const problems = [...refused.problems, ...ofRoute];
       const summary = [answer.summary, ...refused.sentences].join(' ');
       return { ...answer, summary, ...(problems.length > 0 && { problems }) };

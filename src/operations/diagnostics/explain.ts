@@ -1,146 +1,277 @@
-import { trimOws } from '../../shared/formats/http/white-space.js';
-import { CAUSES, statusOfCause } from '../../shared/causes/causes.js';
-import { FieldList } from '../../engine/pipeline/exchange/message/fields.js';
-import { PlainRequestHead, type RequestHead } from '../../engine/pipeline/exchange/message/heads.js';
-import { normalisePath } from '../../engine/base/http/normalise-path.js';
-import { explainRoute } from '../../engine/pipeline/routing/explain-route.js';
-import { RoutingCompiler, sectionsOf } from '../../engine/pipeline/routing/routing-compiler.js';
+/** Says what the gateway would do with a request. The engine decides in a dry run, and this file describes the result. */
+import { isIP } from 'node:net';
+
+import { describeRefusal } from '../../control-plane/status/storing-refusals.js';
+import { titleOf } from '../../controls/definitions.js';
+import { isPurgeMethod } from '../../engine/cache/admin/purge-responder.js';
+import type { RequestHead } from '../../engine/pipeline/exchange/message/heads.js';
+import type { DryRunControls } from '../../engine/runtime/dry-run/dry-run-slots.js';
+import { DryRun, type DryRunResult, type ReachedRule } from '../../engine/runtime/dry-run/dry-run.js';
 import { explainQuery } from '../../engine/time-series/explain-query.js';
+import { CAUSES, statusOfCause } from '../../shared/causes/causes.js';
+import type { RequestFault } from '../../shared/causes/message-causes.js';
 import type { CachePolicy } from '../../shared/ir/cache-policy.js';
+import { FILTER_TITLES } from '../../shared/ir/http-filter.js';
 import type { HttpRoute, HttpRule } from '../../shared/ir/http.js';
-import type { Listener } from '../../shared/ir/listener.js';
+import type { Listener, Server } from '../../shared/ir/listener.js';
+import { pathsOf } from '../../shared/ir/merge-guards.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import type { StoringState } from '../../shared/ir/storing-state.js';
-import { labelOf } from '../management/api/format.js';
-import type { RuleView } from '../management/api/routes.js';
-import { describeRefusal } from '../../control-plane/status/storing-refusals.js';
+import { defined } from '../../shared/util/collections/collections.js';
+import { labelOf, percentText } from '../management/api/format.js';
+import { responseText } from '../management/api/explain.js';
+import type {
+  ExplainedResponse,
+  Explanation,
+  OtherReading,
+  OwnResponse,
+  RuleView,
+} from '../management/api/routes.js';
+import { type ExplainedRequest, portOf } from '../management/explained-request.js';
+import { clientVerdicts } from './explain-client.js';
+import { explainSharing } from './explain-sharing.js';
+import { matchSentences, responseSentences } from './explain-summary.js';
 import { routeId } from './object-ids.js';
 import { listenerViews } from './route-index.js';
-import { judgeClient } from './explain-client.js';
-import { explainSharing } from './explain-sharing.js';
-import { type Destination, followSnippets } from './explain-snippets.js';
-import { isPurgeMethod } from '../../engine/cache/admin/purge-responder.js';
 
-export interface ExplainedRequest {
-  readonly method: string;
-  readonly url: URL;
-  /** `name: value` */
-  readonly headers: readonly string[];
-  /** The client IP in its canonical form, if address and country rules are to be applied. */
-  readonly client?: string | undefined;
+interface ExplainSources {
+  readonly controls: DryRunControls;
+  readonly assumesEndpoints: boolean;
+  readonly storing: readonly StoringState[];
+  readonly describeRule: (route: HttpRoute, rule: HttpRule, virtualHost?: string) => RuleView;
 }
 
-/**
- * Which listener, server, virtual host, route, rule and backends a request meets on each socket of its port, from the
- * tables that the workers use.
- */
+interface Subject extends ExplainSources {
+  readonly configuration: ProxyConfiguration;
+  readonly request: ExplainedRequest;
+  readonly listener: Listener;
+}
+
+/** `-o json` also prints the keys of what the request has matched. */
+type Answer = ExplainedResponse & Partial<DryRunResult['routing']>;
+
+/** One for each backend of the rule, or only one if the request ends before a backend is chosen. */
+type Runs = readonly [DryRunResult, ...DryRunResult[]];
+
+type Explained = Required<Pick<Explanation, 'request'>> & { readonly lacksListener?: true } & (
+    { readonly problem: string; readonly answers?: never } | { readonly answers: readonly Answer[] }
+  );
+
+/** There is one answer for each socket on the request's port. */
 export function explainRequest(
   configuration: ProxyConfiguration,
-  { method, url, headers, client }: ExplainedRequest,
-  storing: readonly StoringState[] = [],
-  describeRule?: (route: HttpRoute, rule: HttpRule, virtualHost?: string) => RuleView,
-) {
+  request: ExplainedRequest,
+  sources: ExplainSources,
+): Explained {
+  const { method, url, authority, target } = request;
   const secure = url.protocol === 'https:';
   const port = portOf(url);
-  const path = normalisePath(`${url.pathname}${url.search}`);
-  if ('problem' in path)
-    return {
-      problem: `The gateway responds with ${statusOfCause(path.problem)}: ${CAUSES[path.problem].text}`,
-    };
+  const repeated = { method, scheme: secure ? 'https' : 'http', authority, path: target };
   const listeners = configuration.listeners.filter((listener) => isEntryPoint(listener, port, secure));
   if (listeners.length === 0) {
-    return {
-      problem: `No ${secure ? 'HTTPS' : 'HTTP'} listener is on port ${port}. Use the port of a listener in the URL.`,
-      lacksListener: true,
-    };
+    const problem = `No ${secure ? 'HTTPS' : 'HTTP'} listener is on port ${port}. Use the port of a listener in the URL.`;
+    return { request: repeated, problem, lacksListener: true };
   }
-  const tables = new RoutingCompiler((rule: HttpRule) => rule).compile(sectionsOf(configuration));
-  const head = new PlainRequestHead({
-    method,
-    scheme: secure ? 'https' : 'http',
-    authority: url.host,
-    path: path.path,
-    fields: fieldsOf(headers),
-  });
+  const engine = new DryRun(configuration, sources.controls, sources.assumesEndpoints);
+  const results = listeners.map((listener) =>
+    answerOn(engine, { ...sources, configuration, request, listener }),
+  );
+  const fault = results.find((result) => typeof result === 'string');
+  if (fault === undefined)
+    return { request: repeated, answers: results.filter((result) => typeof result !== 'string') };
   return {
-    request: { method, authority: url.host, path: path.path },
-    answers: listeners.map((listener) => {
-      const explained = explainRoute(
-        tables,
-        { listener: listener.key, ...(secure && { sni: url.hostname }) },
-        head,
-      );
-      const route = configuration.routes.find(({ key }) => key === explained.route);
-      const rule = route?.rules.find(({ index }) => index === explained.ruleIndex);
-      const passed =
-        route &&
-        rule &&
-        followSnippets(configuration, { route, rule, notes: [] }, { tables, listener, head, client });
-      const reached = passed && withoutPurged(configuration, passed, method);
-      const { notes, ...verdicts } = judgeClient(configuration, reached, client);
-      return {
-        summary: [summaryOf(explained), ...notes].join(' '),
-        ...verdicts,
-        ...explained,
-        entrances: listenerViews(listener, explained.listeners ?? []),
-        ...(reached && {
-          routeId: routeId(reached.route.key),
-          rule: describeRule?.(reached.route, reached.rule, explained.virtualHost),
-          ...consequence(configuration, reached, head, storing),
-        }),
-      };
-    }),
+    request: repeated,
+    problem: `The gateway responds with ${statusOfCause(fault)}: ${CAUSES[fault].text}`,
   };
 }
 
-function fieldsOf(headers: readonly string[]): FieldList {
-  const fields = new FieldList();
-  for (const header of headers) {
-    const [name = '', ...value] = header.split(':');
-    fields.add(name.trim().toLowerCase(), trimOws(value.join(':')));
-  }
-  return fields;
+function answerOn(engine: DryRun, subject: Subject): Answer | RequestFault {
+  const { request, listener } = subject;
+  const secure = listener.protocol === 'tls';
+  const sni = secure ? serverNameOf(request.url) : undefined;
+  const withoutHttp = secure ? handshakeAnswer(listener, engine.serverOf(listener, sni), sni) : undefined;
+  if (withoutHttp) return withoutHttp;
+  const runWith = (backend: number) => engine.run(listener, { ...request, sni }, backend);
+  const first = runWith(0);
+  if (typeof first === 'string') return first;
+  const others = first.hasBackend ? (first.reached?.rule.backends.slice(1) ?? []) : [];
+  const runs = others.map((_, index) => runWith(index + 1)).filter((run) => typeof run !== 'string');
+  return answerOf([first, ...runs], subject);
 }
 
-export function portOf({ port, protocol }: URL): number {
-  return port === '' ? (protocol === 'https:' ? 443 : 80) : Number(port);
+/** RFC 6066 section 3: an address is no server name. */
+function serverNameOf({ hostname }: URL): string | undefined {
+  return hostname.startsWith('[') || isIP(hostname) !== 0 ? undefined : hostname.replace(/\.$/, '');
+}
+
+/** Undefined if the TLS handshake leads to HTTP. */
+function handshakeAnswer(
+  listener: Listener,
+  server: Server | undefined,
+  sni: string | undefined,
+): ExplainedResponse | undefined {
+  if (!server) {
+    const name = sni === undefined ? 'a client that sends no server name' : `the server name ${sni}`;
+    const summary = `No listener on this port is for ${name}, so the TLS handshake fails.`;
+    return { summary, response: { status: 0 }, entrances: [] };
+  }
+  if (server.application.type !== 'stream') return undefined;
+  const id = routeId(server.application.route ?? '');
+  const entrances = listenerViews(listener, server.listeners, 'tls');
+  return id === ''
+    ? {
+        summary: 'The TLS server name selects a TLS listener without a route for it.',
+        response: { status: 0 },
+        entrances,
+      }
+    : {
+        summary: `The TLS server name selects ${labelOf(id)}, which relays the connection and reads no request.`,
+        routeId: id,
+        entrances,
+      };
+}
+
+function answerOf(runs: Runs, subject: Subject): Answer {
+  const { configuration, request, listener } = subject;
+  const [first] = runs;
+  const { routing, reached } = first;
+  const entrances = listenerViews(listener, routing.listeners ?? []);
+  if (!reached) return { ...outcomeOf(runs, {}, subject), ...routing, entrances };
+  const rule = withReachableBackends(reached.guarded, first, subject);
+  const view = subject.describeRule(reached.route, rule, routing.virtualHost);
+  const otherReadings = otherReadingsOf(reached, first, configuration);
+  const peer = request.client;
+  const details = {
+    ...(otherReadings.length > 0 && { otherReadings }),
+    ...(peer !== undefined && {
+      client: clientVerdicts(configuration, rule, { client: first.clientAddress, peer }),
+    }),
+    rule: view,
+  };
+  return {
+    ...outcomeOf(runs, details, subject),
+    ...routing,
+    entrances,
+    routeId: routeId(reached.route.key),
+    ...details,
+    ...consequence(reached.route, rule, runs, subject),
+  };
+}
+
+/** The gateway's own response is the outcome only if every backend that gets requests leads to it. */
+function outcomeOf(
+  runs: Runs,
+  { rule, client, otherReadings }: Pick<ExplainedResponse, 'rule' | 'client' | 'otherReadings'>,
+  subject: Subject,
+): Pick<ExplainedResponse, 'summary' | 'response' | 'unchecked'> {
+  const shares = rule?.backends.length === runs.length ? rule.backends.map(({ share }) => share) : [];
+  const shareOf = (run: DryRunResult): number => shares[runs.indexOf(run)] ?? 1;
+  const active = runs.filter((run) => shareOf(run) > 0);
+  const [decisive = runs[0]] = active;
+  const isUniform = new Set(active.map((run) => JSON.stringify(ownResponseOf(run)))).size <= 1;
+  const response = isUniform ? ownResponseOf(decisive) : undefined;
+  const unchecked = [...new Set(active.flatMap((run) => run.unchecked))];
+  const control = titleOfControl(subject.configuration, decisive.response?.control);
+  const sentences = [
+    ...matchSentences(decisive),
+    otherReadings && 'A backend may take its path for that of another rule, whose guards apply too.',
+    ...responseSentences(response, decisive, { control, verdicts: client }),
+    ...(isUniform ? [] : active.flatMap((run) => shareSentence(run, shareOf(run)))),
+    ...backendSentences(decisive, subject),
+    unchecked.length > 0 && `These steps were not run, and can change the result: ${unchecked.join(', ')}.`,
+  ];
+  return {
+    summary: sentences.filter(Boolean).join(' '),
+    ...defined({ response }),
+    ...(unchecked.length > 0 && { unchecked }),
+  };
+}
+
+function backendSentences(
+  { reached, hasBackend, otherUpstream }: DryRunResult,
+  subject: Subject,
+): readonly string[] {
+  if (otherUpstream !== undefined) return ['proxy_pass of a snippet selects the backend.'];
+  return reached && hasBackend && isPurged(reached.rule, subject)
+    ? [
+        `The gateway handles ${subject.request.method} itself, for clients that invalidation.purgeRequests allows.`,
+      ]
+    : [];
+}
+
+function ownResponseOf({ response, unchecked }: DryRunResult): OwnResponse | undefined {
+  if (!response) return undefined;
+  const { status, cause, location, control } = response;
+  // The text of a snippet is not shown elsewhere, so its redirect must not be revealed to those whom a guard may refuse.
+  const isPublic = control === undefined || unchecked.length === 0;
+  return {
+    status,
+    ...(cause !== undefined && { cause }),
+    ...(location !== undefined && isPublic && { location }),
+  };
+}
+
+function shareSentence(run: DryRunResult, share: number): readonly string[] {
+  const response = ownResponseOf(run);
+  return response
+    ? [`${percentText(share)} of such requests get ${responseText(response)} from the gateway.`]
+    : [];
+}
+
+function withReachableBackends(rule: HttpRule, run: DryRunResult, subject: Subject): HttpRule {
+  if (!run.hasBackend) return { ...rule, backends: [] };
+  if (run.otherUpstream === undefined)
+    return {
+      ...rule,
+      backends: rule.backends.filter(({ policy = rule.policy }) => !acceptsPurge(policy, subject)),
+    };
+  // No cache policy applies to such a backend.
+  const uncached = { ...rule };
+  delete uncached.policy;
+  delete uncached.failover;
+  return { ...uncached, backends: [{ weight: 1, filters: [], upstream: run.otherUpstream }] };
+}
+
+function isPurged(rule: HttpRule, subject: Subject): boolean {
+  return rule.backends.some(({ policy = rule.policy }) => acceptsPurge(policy, subject));
 }
 
 /** A backend whose cache policy accepts purge requests never receives one. */
-function withoutPurged(
-  { policies }: ProxyConfiguration,
-  destination: Destination,
-  method: string,
-): Destination {
-  if (!isPurgeMethod(method)) return destination;
-  const { route, rule, notes } = destination;
-  const backends = rule.backends.filter(
-    ({ policy = rule.policy }) => !policies.find(({ key }) => key === policy)?.purgeRequests,
+function acceptsPurge(policy: string | undefined, { configuration, request }: Subject): boolean {
+  return (
+    isPurgeMethod(request.method) &&
+    configuration.policies.find(({ key }) => key === policy)?.purgeRequests !== undefined
   );
-  if (backends.length === rule.backends.length) return destination;
-  const note = `The gateway handles ${method} itself, for clients that invalidation.purgeRequests allows.`;
-  return { route, rule: { ...rule, backends }, notes: [...notes, note] };
 }
 
-function summaryOf({
-  outcome,
-  host,
-  route = '',
-  ruleName,
-  ruleIndex = 0,
-}: ReturnType<typeof explainRoute>): string {
-  switch (outcome) {
-    case 'found':
-      return `The request matches rule ${ruleName === undefined ? ruleIndex : `"${ruleName}"`} of ${labelOf(routeId(route))}.`;
-    case 'no-route':
-      return `No rule of the routes for the host ${host} matches the request, so it gets 404.`;
-    case 'no-host':
-      return `No route on this listener serves the host ${host}, so the request gets 404. Check the route's hostnames and status.`;
-    case 'misdirected':
-      return `The TLS server name and the host ${host} select different listeners, so the request gets 421.`;
-    default:
-      return `No listener on this port has a hostname that matches ${host}. The client gets 404 or a failed TLS handshake.`;
-  }
+/** The rules that add a guard, or whose guards cannot apply, which makes the path ambiguous. */
+function otherReadingsOf(
+  { rule, guarded, others }: ReachedRule,
+  { response }: DryRunResult,
+  configuration: ProxyConfiguration,
+): readonly OtherReading[] {
+  const isAmbiguous = response?.cause === 'ambiguous-path' && guarded === rule;
+  const keys = new Set(guarded.accessControls?.filter((key) => !rule.accessControls?.includes(key)));
+  const filters = guarded.filters.slice(rule.filters.length);
+  return others.flatMap(({ route, rule: other }) => {
+    const titles = pathsOf(other)
+      .flat()
+      .flatMap((step) => {
+        if (step.type !== 'control') return filters.includes(step) ? FILTER_TITLES[step.type] : [];
+        return keys.has(step.key) ? (titleOfControl(configuration, step.key) ?? []) : [];
+      });
+    if (titles.length === 0 && !isAmbiguous) return [];
+    return {
+      routeId: routeId(route.key),
+      rule: other.name ?? String(other.index),
+      guards: [...new Set(titles)],
+    };
+  });
+}
+
+function titleOfControl({ accessControls }: ProxyConfiguration, key: string | undefined): string | undefined {
+  const control = key === undefined ? undefined : accessControls.find((one) => one.key === key);
+  return control && titleOf(control);
 }
 
 /** Behind a Gateway's own Service, clients connect to another port than the pod's. */
@@ -150,31 +281,36 @@ function isEntryPoint({ port, publicPort, protocol }: Listener, wanted: number, 
 
 /** What the rule that was found does. */
 function consequence(
-  { policies }: ProxyConfiguration,
-  { route, rule }: Destination,
-  head: RequestHead,
-  storing: readonly StoringState[],
+  route: HttpRoute,
+  rule: HttpRule,
+  runs: Runs,
+  { configuration: { policies }, storing }: Subject,
 ) {
   return {
     ...(rule.refusal && { refusal: rule.refusal }),
     ...(rule.accessControls && { accessControls: rule.accessControls }),
     filters: rule.filters.map(({ type }) => type),
-    backends: rule.backends.map(({ weight, upstream, refusal, policy = rule.policy }) => ({
-      weight,
-      ...(upstream !== undefined && { upstream }),
-      ...(refusal && { refusal }),
-      ...explainCaching(
-        policies.find(({ key }) => key === policy),
-        route,
-        head,
-      ),
-      ...nothingStored(
-        storing.find(
-          (state) =>
-            state.route === route.key && state.ruleIndex === rule.index && state.upstream === upstream,
+    backends: rule.backends.map(({ weight, upstream, refusal, policy = rule.policy }, index) => {
+      const run = runs[index] ?? runs[0];
+      const response = run.response?.cause === 'unauthenticated' ? undefined : ownResponseOf(run);
+      return {
+        weight,
+        ...(upstream !== undefined && { upstream }),
+        ...(refusal && { refusal }),
+        ...(response && { response }),
+        ...explainCaching(
+          policies.find(({ key }) => key === policy),
+          route,
+          run.request,
         ),
-      ),
-    })),
+        ...nothingStored(
+          storing.find(
+            (state) =>
+              state.route === route.key && state.ruleIndex === rule.index && state.upstream === upstream,
+          ),
+        ),
+      };
+    }),
   };
 }
 

@@ -1,13 +1,7 @@
 import { splitRouteKey } from '../../shared/formats/object-keys.js';
 import { titleOf } from '../../controls/definitions.js';
 import { type Closure, closureOf } from '../../controls/ip-acl/config.js';
-import {
-  type HttpMatch,
-  type HttpRoute,
-  type HttpRule,
-  standbysOf,
-  type VirtualHost,
-} from '../../shared/ir/http.js';
+import { type HttpRoute, type HttpRule, standbysOf, type VirtualHost } from '../../shared/ir/http.js';
 import type { Listener, Server } from '../../shared/ir/listener.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import type { Refusal, Upstream } from '../../shared/ir/upstream.js';
@@ -24,6 +18,7 @@ import {
 } from '../management/api/routes.js';
 import type { EndpointStates } from './endpoint-states.js';
 import { type Backends, distributionOf } from './failover-view.js';
+import { matchText, pathText } from './match-text.js';
 import { backendId, listenerName, routeId } from './object-ids.js';
 import type { PolicyIndex } from './policy-index.js';
 import { ruleSettings } from './settings.js';
@@ -140,7 +135,7 @@ export class RouteIndex {
     return {
       index,
       ...(name !== undefined && { name }),
-      matches: matches.map(matchText),
+      matches: matches.map((match) => matchText(match, route)),
       filters: filters.map(({ type }) => type),
       ...(steps.length > 0 && { steps }),
       ...(settings.length > 0 && { settings }),
@@ -295,23 +290,6 @@ export function listenerViews(
 function boundHost(address: string): string {
   if (address === '' || address === '::') return '*';
   return address.includes(':') ? `[${address}]` : address;
-}
-
-/** Header and query values may be secrets, so only their names appear. */
-function matchText(match: HttpMatch): string {
-  const conditions = [
-    ...match.headers.map(({ name }) => `header ${name}`),
-    ...match.queryParams.map(({ name }) => `query ${name}`),
-  ];
-  return [
-    ...(match.method === undefined ? [] : [match.method]),
-    pathText(match),
-    ...conditions.map((each) => `[${each}]`),
-  ].join(' ');
-}
-
-function pathText({ path: { type, value } }: HttpMatch): string {
-  return { prefix: `${value}/*`, exact: value, regex: `~ ${value}` }[type];
 }
 
 function streamRouteOf({ application }: Server): string {

@@ -7,7 +7,7 @@ import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js'
 import { editDistance } from '../../shared/util/text/nearest.js';
 import { labelOf } from '../management/api/format.js';
 import type { Problem } from '../management/api/overview.js';
-import { portOf } from './explain.js';
+import { portOf } from '../management/explained-request.js';
 import { objectId, routeId } from './object-ids.js';
 import type { PlannedObjects } from './object-problems.js';
 

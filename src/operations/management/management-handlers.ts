@@ -1,9 +1,9 @@
-import { canonicalAddress } from '../../shared/formats/network/canonical-address.js';
 import type { HeldStatus } from '../../control-plane/status/status-store.js';
 import { printedConfiguration } from '../../shared/ir/printed-configuration.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import { isRecord } from '../../shared/util/is-record.js';
 import { certificateInventory } from './certificate-inventory.js';
+import { type ExplainedRequest, parseExplainedRequest } from './explained-request.js';
 import { type Handler, json } from './management-server.js';
 import type { Readiness } from './readiness.js';
 
@@ -20,12 +20,7 @@ export interface ManagementView {
   /** What is wrong with the input beyond what a status says, for example files that cannot be read. */
   problems(): readonly string[];
   /** What would be done with a request; undefined before the first configuration. */
-  explain(request: {
-    method: string;
-    url: URL;
-    headers: readonly string[];
-    client: string | undefined;
-  }): object | undefined;
+  explain(request: ExplainedRequest): object | undefined;
 }
 
 /** The probes, which the kubelet and load balancers call without a token. */
@@ -60,18 +55,14 @@ export function managementHandlers(view: ManagementView): Record<string, Handler
     },
     '/trickster/status': () => json(view.statuses()),
     '/trickster/explain': ({ searchParams }) => {
-      const url = searchParams.get('url') ?? '';
-      if (!URL.canParse(url)) return { status: 400, body: 'the url parameter must be an absolute URL\n' };
-      const given = searchParams.get('client');
-      const client = given === null ? undefined : canonicalAddress(given);
-      if (given !== null && client === undefined)
-        return { status: 400, body: 'the client parameter must be an IP address\n' };
-      const explained = view.explain({
+      const request = parseExplainedRequest({
         method: searchParams.get('method') ?? 'GET',
-        url: new URL(url),
+        url: searchParams.get('url') ?? '',
         headers: searchParams.getAll('header'),
-        client,
+        client: searchParams.get('client') ?? undefined,
       });
+      if ('mistake' in request) return { status: 400, body: `${request.mistake}\n` };
+      const explained = view.explain(request);
       return explained ? json(explained) : { status: 503, body: 'not programmed\n' };
     },
     '/trickster/problems': () => json(view.problems()),

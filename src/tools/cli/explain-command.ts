@@ -1,5 +1,10 @@
 import { printYaml, printYamlDocuments } from '../../shared/formats/print-yaml.js';
-import type { ExplainedRequest } from '../../operations/diagnostics/explain.js';
+import {
+  explainPath,
+  type ExplainInput,
+  requestText,
+  responseText,
+} from '../../operations/management/api/explain.js';
 import { labelOf, percentText } from '../../operations/management/api/format.js';
 import type { Problem } from '../../operations/management/api/overview.js';
 import type {
@@ -9,7 +14,10 @@ import type {
   Explanation,
   PolicyView,
 } from '../../operations/management/api/routes.js';
-import { canonicalAddress } from '../../shared/formats/network/canonical-address.js';
+import {
+  type ExplainedRequest,
+  parseExplainedRequest,
+} from '../../operations/management/explained-request.js';
 import { usageError } from '../../shared/util/errors.js';
 import { type ManagementAccess, queryManagement } from './query-management.js';
 import { remedyText } from '../../shared/causes/object-problems.js';
@@ -21,31 +29,30 @@ export interface ExplainOptions extends ManagementAccess {
   readonly output?: string | undefined;
 }
 
-export function parseRequest(
-  words: readonly string[],
-  { header: headers = [], client: given }: Pick<ExplainOptions, 'header' | 'client'>,
-): ExplainedRequest {
-  const [method = '', text = ''] = words.length > 1 ? words : ['GET', words[0] ?? ''];
-  const url = URL.parse(text);
-  if (words.length > 2 || !url?.host)
+type RequestFlags = Pick<ExplainOptions, 'header' | 'client'>;
+
+function inputOf(words: readonly string[], { header: headers = [], client }: RequestFlags): ExplainInput {
+  const [method = '', url = ''] = words.length > 1 ? words : ['GET', words[0] ?? ''];
+  if (words.length > 2)
     throw usageError('explain needs [METHOD] URL, such as GET https://shop.example.com/cart');
-  const client = given && canonicalAddress(given);
-  if (given !== undefined && !client) throw usageError(`--client: ${given} is not an IP address`);
   return { method, url, headers, client };
+}
+
+export function parseRequest(words: readonly string[], flags: RequestFlags): ExplainedRequest {
+  const request = parseExplainedRequest(inputOf(words, flags));
+  if ('mistake' in request) throw usageError(request.mistake);
+  return request;
 }
 
 /** `trickster-gateway explain`: what a running gateway would do with a request. */
 export async function explainCommand(words: readonly string[], options: ExplainOptions): Promise<string> {
-  const { method, url, headers, client } = parseRequest(words, options);
-  const query = new URLSearchParams([
-    ['method', method],
-    ['url', url.href],
-    ...headers.map((header): [string, string] => ['header', header]),
-  ]);
-  if (client !== undefined) query.set('client', client);
+  // A mistake is reported without a gateway, and as a usage error.
+  parseRequest(words, options);
+  const query = explainPath(inputOf(words, options));
+  if ('mistake' in query) throw usageError(query.mistake);
   const explanation = await queryManagement<Explanation>(
     options,
-    `/trickster/explain?${query.toString()}`,
+    `/trickster/${query.path}`,
     (json) => 'answers' in json || 'problem' in json,
   );
   return printExplanation(explanation, options.output, 'none is ready, so requests get 503');
@@ -63,11 +70,11 @@ export function printExplanation(
 ): string {
   if (output === 'json') return `${JSON.stringify(explanation, undefined, 2)}\n`;
   if (output !== undefined) return printYaml(explanation);
-  const { problem, problems, answers } = explanation;
+  const { request, problem, problems, answers } = explanation;
   const documents = answers?.map((answer) => responseSummary(answer, noEndpoints)) ?? [
     { problem, problems: problems?.map(problemSummary) },
   ];
-  return printYamlDocuments(documents);
+  return printYamlDocuments(documents.map((one) => ({ request: request && requestText(request), ...one })));
 }
 
 function problemSummary(problem: Problem): object {
@@ -75,11 +82,16 @@ function problemSummary(problem: Problem): object {
 }
 
 function responseSummary(
-  { summary, client, entrances, rule, problems, backends = [] }: ExplainedResponse,
+  { summary, unchecked, otherReadings, client, entrances, rule, problems, backends = [] }: ExplainedResponse,
   noEndpoints: string,
 ): object {
   return {
     result: summary,
+    unchecked,
+    otherReadings: otherReadings?.map(({ routeId, rule: name, guards }) => ({
+      rule: `${labelOf(routeId)}, rule ${name}`,
+      guards: unlessEmpty(guards),
+    })),
     client: client && (unlessEmpty(client.map(verdictText)) ?? 'no address or country rule applies'),
     problems: problems?.map(problemSummary),
     listeners: unlessEmpty(entrances.map(({ name, address }) => `${name} (${address})`)),
@@ -117,6 +129,7 @@ function backendSummary(
     ...(share < 1 && { share: percentText(share) }),
     standby: backend.isStandby,
     error: refusal,
+    response: refusal === undefined && caching?.response ? responseText(caching.response) : undefined,
     policies: policyNames(policies),
     cached: cache !== undefined,
     query: caching?.query,

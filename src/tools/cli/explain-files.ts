@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
 
+import { diagnosticsOfFiles } from '../../app/translation/diagnostics-of-files.js';
 import { useGeoFiles } from '../../app/geo-databases.js';
 import { translateSnapshot } from '../../app/translation/translate-files.js';
 import { formatProblem } from '../../control-plane/files/file-problem.js';
 import { readFiles } from '../../control-plane/files/read-files.js';
 import { NEWEST } from '../../control-plane/files/tracked-object.js';
-import { Diagnostics } from '../../operations/diagnostics/diagnostics.js';
 import { loadOptions } from '../../options/parse-options.js';
 import { usageError } from '../../shared/util/errors.js';
 import { withDefaultAge } from '../diff/apply-objects.js';
@@ -40,20 +40,13 @@ export async function explainFiles(
   const cluster = withDefaultAge(input ? addMissingCertificates(input.cluster) : state.cluster, NEWEST);
   const settings = assumingFilters(input?.options ?? loaded, state, options.config);
   const served = { ...translateSnapshot(settings, cluster, { assumesOwnServices: true }), cluster };
-  const none = (): never[] => [];
-  const diagnostics = new Diagnostics({
-    isStandalone: false,
-    served: () => served,
-    inputProblems: none,
-    failures: none,
-    impaired: none,
-    tiers: none,
-    storing: none,
-    now: Date.now,
-  });
   const problems = findProblems(state, loaded, options.config).filter(({ severity }) => severity !== 'note');
   return {
-    text: printExplanation(diagnostics.explain(request) ?? {}, options.output, 'not in these files'),
+    text: printExplanation(
+      diagnosticsOfFiles(served).explain(request) ?? {},
+      options.output,
+      'not in these files',
+    ),
     problems: [
       ...problems.map(formatProblem),
       served.configuration.listeners.length > 0 ? LIMITS : NOTHING_SERVED,

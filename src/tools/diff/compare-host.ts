@@ -3,6 +3,7 @@ import { PlainRequestHead, type RequestHead } from '../../engine/pipeline/exchan
 import { compilePathModifier } from '../../engine/pipeline/filters/path-modifier.js';
 import { normalisePath } from '../../engine/base/http/normalise-path.js';
 import type { Candidate } from '../../engine/pipeline/routing/candidate.js';
+import { matchWithReadings } from '../../engine/pipeline/routing/guard-readings.js';
 import type { ServerTable } from '../../engine/pipeline/routing/routing-tables.js';
 import type { HttpFilter, PathModifier } from '../../shared/ir/http-filter.js';
 import { type HttpMatch, type HttpRoute, type HttpRule, standbysOf } from '../../shared/ir/http.js';
@@ -214,10 +215,12 @@ function compareRequest(request: Request, pair: readonly [Routing, Routing], fin
     probe,
     conditions: { method, headers },
   } = request;
-  const [before, after] = pair.map(({ server }) => server?.hosts.match(head));
+  const matches = pair.map(({ server }) => server && matchWithReadings(server.hosts, head));
+  const [before, after] = matches.map((match) => match?.closed ?? match?.found);
+  const [formerOthers = [], others = []] = matches.map((match) => (match?.closed ? [] : match?.others));
   const { changes, doubts } = compareBehavior(
-    before && effectOf(pair[0], before, head),
-    after && effectOf(pair[1], after, head),
+    before && effectOf(pair[0], [before, ...formerOthers], head),
+    after && effectOf(pair[1], [after, ...others], head),
   );
   findings.addComparison(
     { changes: [...changes, ...(before ? compareEntries(request, pair, [before, after]) : [])], doubts },
@@ -274,13 +277,19 @@ function headOf({
   });
 }
 
-/** Two rewrites are equal where they produce the same path. */
+/**
+ * What the first match does, with the guards of the other readings of the path. Two rewrites are equal where they
+ * produce the same path.
+ */
 function effectOf(
-  { behaviorOf }: Routing,
-  { rule, matchedPrefix }: Candidate<HttpRule>,
+  { side, behaviorOf }: Routing,
+  [{ rule, matchedPrefix }, ...others]: readonly [Candidate<HttpRule>, ...Candidate<HttpRule>[]],
   { path, queryStart }: RequestHead,
 ): Behavior {
-  const behavior = behaviorOf(rule);
+  const guarded = side.withGuardsOf(rule, [...new Set(others.map((other) => other.rule))]);
+  if (!guarded) return { ...behaviorOf(rule), target: 'status 400', outcome: 'failed' };
+  const { guards, orders } = behaviorOf(guarded);
+  const behavior = { ...behaviorOf(rule), guards, orders };
   const rewrites = rewritesOf(rule, (modifiers) =>
     modifiers
       .map((modifier) => compilePathModifier(modifier)(path, queryStart, matchedPrefix))

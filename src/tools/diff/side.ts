@@ -1,5 +1,7 @@
 import { withoutSection } from '../../shared/formats/object-keys.js';
 import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
+import { headersFilteredBy } from '../../controls/filter/config.js';
+import { headersRewrittenBy } from '../../controls/request-rewriter/config.js';
 import {
   type Candidate,
   compareCandidates,
@@ -8,8 +10,10 @@ import {
 } from '../../engine/pipeline/routing/candidate.js';
 import { RoutingCompiler, sectionsOf } from '../../engine/pipeline/routing/routing-compiler.js';
 import type { ListenerTable } from '../../engine/pipeline/routing/routing-tables.js';
+import type { AccessControl } from '../../shared/ir/access-control.js';
 import type { HttpRoute, HttpRule, VirtualHost } from '../../shared/ir/http.js';
 import type { Listener } from '../../shared/ir/listener.js';
+import { mergeGuards } from '../../shared/ir/merge-guards.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import { compareText } from '../../shared/util/collections/collections.js';
 import { Behaviors } from './behavior.js';
@@ -24,6 +28,7 @@ export class Side {
   /** The matches of a host, by path and then by precedence. */
   readonly candidatesOf = memoized((host: VirtualHost) => this.#candidatesOf(host));
   readonly #routes: ReadonlyMap<string, HttpRoute>;
+  readonly #controls: ReadonlyMap<string, AccessControl>;
 
   constructor(translated: ProxyConfiguration, services: ClusterSnapshot['Service']) {
     // Translation shares equal rules between routes, but each route has its own cache entries.
@@ -35,9 +40,19 @@ export class Side {
     const sections = sectionsOf(configuration);
     const tables = new RoutingCompiler((rule: HttpRule) => rule).compile(sections);
     this.#routes = sections.routes;
+    this.#controls = new Map(configuration.accessControls.map((control) => [control.key, control] as const));
     this.behaviors = new Behaviors(configuration, services);
     this.sockets = new Map([...tables.listeners()].map((table) => [socketName(table.listener), table]));
     this.chains = new Map(configuration.certificates.map(({ key, chain }) => [key, chain]));
+  }
+
+  /** Undefined if the guards of `others` cannot apply to the requests of `rule`. */
+  withGuardsOf(rule: HttpRule, others: readonly HttpRule[]): HttpRule | undefined {
+    return mergeGuards(rule, others, (key) => {
+      const control = this.#controls.get(key);
+      if (control?.type === 'filter') return headersFilteredBy(control);
+      return control?.type === 'rewriter' ? headersRewrittenBy(control) : undefined;
+    });
   }
 
   #candidatesOf({ routes }: VirtualHost): readonly Candidate<HttpRule>[] {

@@ -9,6 +9,7 @@ import { readFiles } from '../../../src/control-plane/files/read-files.js';
 import { loadOptions } from '../../../src/options/parse-options.js';
 import { remedyText } from '../../../src/shared/causes/object-problems.js';
 import { validateCommand } from '../../../src/tools/cli/validate-command.js';
+import { DRY_RUN_CONTROLS } from '../../../src/controls/dry-run-controls.js';
 import { Diagnostics } from '../../../src/operations/diagnostics/diagnostics.js';
 import { labelOf } from '../../../src/operations/management/api/format.js';
 import { type Example, type Mistake, mistakesOfManual } from '../../support/docs/mistakes.js';
@@ -39,6 +40,7 @@ function outcomeOf(objects: readonly unknown[], config: string): Outcome {
     tiers: () => [],
     storing: () => [],
     now: () => 0,
+    controls: DRY_RUN_CONTROLS,
   });
   const { virtualHosts, upstreams, listeners } = pass.configuration;
   const served = JSON.stringify(pass.configuration);

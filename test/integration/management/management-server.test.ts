@@ -99,7 +99,7 @@ describe('management port', () => {
   it('explains a request once there is a configuration', async () => {
     expect((await get('/trickster/explain?url=http://a/b')).status).to.equal(503);
     configuration = EMPTY_CONFIGURATION;
-    expect((await get('/trickster/explain?url=nothing')).status).to.equal(400);
+    expect((await get('/trickster/explain?url=ftp://a/b')).status).to.equal(400);
     expect(await (await get('/trickster/explain?url=http://a/b')).json()).to.deep.equal({ path: '/b' });
   });
 

@@ -317,7 +317,7 @@ const NO_ENDPOINT: Unavailable = {
   reason: 'the upstream has no endpoint',
 };
 
-function unavailabilityOf(upstream: Upstream, fault: string | undefined): Unavailable | undefined {
+export function unavailabilityOf(upstream: Upstream, fault?: string): Unavailable | undefined {
   if (upstream.refusal) return { cause: 'invalid-configuration', ...upstream.refusal };
   if (fault !== undefined) return { cause: 'invalid-configuration', status: 500, reason: fault };
   return upstream.endpoints.every(({ isLeaving }) => isLeaving) ? NO_ENDPOINT : undefined;

@@ -4,6 +4,7 @@ import type { RequestStep, RouteEntry, RuleEntry, StepExchange } from '../exchan
 import { CONTINUE, RESPONDED, type StepOutcome } from '../exchange/steps/step-outcome.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 import { type Candidate, mayGuard } from './candidate.js';
+import type { VirtualHosts } from './virtual-hosts.js';
 
 /** Returns the entry of `found` with the access controls of `others` added to its own, or undefined if they cannot apply. */
 export type GuardMerger = (found: Candidate<RuleEntry>, others: readonly HttpRule[]) => RuleEntry | undefined;
@@ -19,14 +20,43 @@ export function guardReadings(
   readings: readonly Candidate<RuleEntry>[],
   { head, mergeGuards }: { readonly head: RequestHead; readonly mergeGuards: GuardMerger },
 ): RouteEntry {
-  if (neverForwards(found.source.rule)) return found;
-  const others = readings.filter(({ rule, source }) => rule !== found.rule && mayGuard(source.rule));
-  const closed = others.find(({ source }) => neverForwards(source.rule));
+  const guarded = guardedReadings(found, readings);
+  if (!guarded) return found;
+  const { others, closed } = guarded;
   if (closed) return closed;
   const merged = mergeGuards(found, [...new Set(others.map(({ source }) => source.rule))]);
   if (!merged) return { ...found, rule: { ...found.rule, requestSteps: [REJECT_AMBIGUOUS] } };
   const rule = hidesParentSegment(head.path) ? withoutRewrites(merged, found.source.rule) : merged;
   return rule === found.rule ? found : { ...found, rule };
+}
+
+interface GuardedReadings<R> {
+  /** The matches whose guards the request must pass too. */
+  readonly others: readonly Candidate<R>[];
+  /** The one among them that takes the request, because it forwards nothing. */
+  readonly closed: Candidate<R> | undefined;
+}
+
+/** Undefined if the readings do not matter, because `found` forwards nothing. */
+function guardedReadings<R>(
+  found: Candidate<R>,
+  readings: readonly Candidate<R>[],
+): GuardedReadings<R> | undefined {
+  if (neverForwards(found.source.rule)) return undefined;
+  const others = readings.filter(({ rule, source }) => rule !== found.rule && mayGuard(source.rule));
+  return { others, closed: others.find(({ source }) => neverForwards(source.rule)) };
+}
+
+/** The match of a request with its guarded readings, for tools that describe what the router does. */
+export function matchWithReadings<R>(
+  hosts: VirtualHosts<R>,
+  head: RequestHead,
+): ({ readonly found: Candidate<R> } & GuardedReadings<R>) | undefined {
+  const row = hosts.rowOf(head);
+  const found = hosts.match(head, row);
+  if (row === undefined || !found) return undefined;
+  const guarded = guardedReadings(found, hosts.matchReadings(head, row, found) ?? []);
+  return { found, others: [], closed: undefined, ...guarded };
 }
 
 /**

@@ -11,12 +11,10 @@ import { LoadShedder } from '../../pipeline/exchange/load-shedder.js';
 import { HttpExchangeRunner } from '../../pipeline/exchange/http-exchange-runner.js';
 import { hostnameOf } from '../../pipeline/exchange/message/heads.js';
 import { BackendQueues } from '../../pipeline/exchange/queue/backend-queues.js';
-import type { FilterServices } from '../../pipeline/filters/compile-filters.js';
 import { authorizationService } from '../../pipeline/filters/external-auth/external-auth.js';
 import { MirrorClient } from '../../pipeline/filters/mirror-client.js';
 import { SessionTokens } from '../../pipeline/filters/session-token.js';
 import type { AcceptorServices, ConnectionCounts } from '../listeners/connection-acceptor.js';
-import type { GuardMerger } from '../../pipeline/routing/guard-readings.js';
 import { RoutingCompiler } from '../../pipeline/routing/routing-compiler.js';
 import { RoutingTables } from '../../pipeline/routing/routing-tables.js';
 import { TableRouter } from '../../pipeline/routing/table-router.js';
@@ -34,15 +32,12 @@ import { ConfigurationTables } from './configuration-tables.js';
 import type { ControlRuntime, DataPlaneInit } from './data-plane-init.js';
 import { httpConnectors } from './http-connectors.js';
 import { ProtocolServer } from './protocol-server.js';
-import { guardsOf, RuleCompiler, type RuleServices } from './rule-compiler.js';
+import { guardMerger } from './guard-merger.js';
+import { RuleCompiler, type RuleServices } from './rule-compiler.js';
 import type { ThreadCaches } from './thread-caches.js';
 import type { TrafficObserver } from './traffic-observer.js';
 import { compileSteps } from '../../pipeline/access/compile-steps.js';
-import { type HttpFilter, receivesAnySpelling } from '../../../shared/ir/http-filter.js';
-import { mergeGuards } from '../../../shared/ir/merge-guards.js';
 import { CacheOwners } from './cache-owners.js';
-import { perObject } from '../../../shared/util/lazy.js';
-import type { HttpRule } from '../../../shared/ir/http.js';
 import { InlineEncoders } from '../../pipeline/exchange/compression/inline-encoders.js';
 
 interface HttpPlaneServices {
@@ -224,38 +219,4 @@ export class HttpPlane {
 
 function isHttp({ protocol }: Upstream): boolean {
   return protocol !== 'stream';
-}
-
-/**
- * Compiles the steps of a rule again, with the access controls and external authorization of other rules. Only a path that is
- * spelled to miss a guarded rule needs that, so the result is not kept.
- */
-function guardMerger(controls: AccessControls, services: FilterServices): GuardMerger {
-  const merge: GuardMerger = ({ rule: entry, source: { rule } }, others) => {
-    const slots = controls.slotsFor();
-    const merged = mergeGuards(rule, others, (key) => slots.slotOf(key).control?.editedHeaders);
-    if (!merged) return undefined;
-    if (merged === rule) return entry;
-    if (editsCheckedHeader(entry, merged.filters.slice(rule.filters.length))) return undefined;
-    const steps = compileSteps(merged, slots, services);
-    return { ...entry, ...steps, guards: guardsOf(merged, steps.guards) };
-  };
-  // A regular expression can take all requests of a guarded prefix, so the usual case of one other rule is compiled once.
-  const mergedWith = perObject((_entry: RuleEntry) => new WeakMap<HttpRule, RuleEntry | undefined>());
-  return (found, others) => {
-    const [other] = others;
-    if (!other || others.length > 1) return merge(found, others);
-    const known = mergedWith(found.rule);
-    if (!known.has(other)) known.set(other, merge(found, others));
-    return known.get(other);
-  };
-}
-
-/** Whether a cache policy of the rule changes a header after one of the `added` services has checked it. */
-function editsCheckedHeader({ backends }: RuleEntry, added: readonly HttpFilter[]): boolean {
-  const edits = backends.entries.flatMap(({ policy }) => policy?.requestHeaders ?? []);
-  return added.some(
-    (filter) =>
-      filter.type === 'external-auth' && edits.some(({ name }) => receivesAnySpelling(filter, name)),
-  );
 }

@@ -111,6 +111,15 @@ export interface EndpointView {
 
 /** The fields of `/trickster/explain` that are shown to people. */
 export interface Explanation {
+  /** The request as it was understood. */
+  readonly request?: {
+    readonly method: string;
+    readonly scheme: string;
+    /** The `Host` header. */
+    readonly authority: string;
+    /** With the query. */
+    readonly path: string;
+  };
   /** Why the request reaches no listener. */
   readonly problem?: string;
   /** The problems of the objects that should have received the request. */
@@ -127,9 +136,32 @@ export interface ClientVerdict {
   readonly location?: string;
 }
 
+/** A response that the gateway sends instead of a backend. */
+export interface OwnResponse {
+  /** 0 if the gateway closes the connection. A gRPC client gets the corresponding `grpc-status`. */
+  readonly status: number;
+  /** See docs/reference/causes.md. Absent for a redirect and other responses that are no refusal. */
+  readonly cause?: string;
+  readonly location?: string;
+}
+
+/** A rule that a backend may take the path for. */
+export interface OtherReading {
+  readonly routeId: string;
+  /** Its name or index. */
+  readonly rule: string;
+  /** The titles of the steps that the request takes from it. */
+  readonly guards: readonly string[];
+}
+
 export interface ExplainedResponse {
-  /** The match in one sentence, and then what snippets and purge requests make of it. */
+  /** The match in one sentence, and then what becomes of the request. */
   readonly summary: string;
+  /** Set if the request reaches no backend. */
+  readonly response?: OwnResponse;
+  /** The steps that need credentials, the client IP, a service or traffic to decide. They are assumed to let the request pass. */
+  readonly unchecked?: readonly string[];
+  readonly otherReadings?: readonly OtherReading[];
   readonly entrances: readonly ListenerView[];
   readonly routeId?: string;
   readonly rule?: RuleView | undefined;
@@ -139,6 +171,8 @@ export interface ExplainedResponse {
   readonly problems?: readonly Problem[];
   /** In the order of `rule.backends`. */
   readonly backends?: readonly {
+    /** Set if the gateway responds to this backend's share of the requests. */
+    readonly response?: OwnResponse;
     readonly cached: boolean;
     /** How a time series query is cached. */
     readonly query?: string;

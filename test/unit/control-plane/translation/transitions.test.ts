@@ -3,6 +3,8 @@ import fc from 'fast-check';
 import { parseAllDocuments } from 'yaml';
 
 import type { AnyObject } from '../../../../src/control-plane/apis/objects.js';
+import { DRY_RUN_CONTROLS } from '../../../../src/controls/dry-run-controls.js';
+import { parseRequest } from '../../../../src/tools/cli/explain-command.js';
 import { explainRequest } from '../../../../src/operations/diagnostics/explain.js';
 import type { StatusAddress } from '../../../../src/control-plane/graph/addresses/address-outcome.js';
 import { createTranslator, translate } from '../../../../src/control-plane/translation/translate.js';
@@ -59,8 +61,13 @@ function conditionsOf({ statuses }: Translation, kind: string, name: string): re
 }
 
 function sendRequest(translation: Translation, url: string, headers: readonly string[] = []) {
-  const explained = explainRequest(translation.configuration, { method: 'GET', url: new URL(url), headers });
-  if (!('answers' in explained)) return { problem: explained.problem };
+  const explained = explainRequest(translation.configuration, parseRequest([url], { header: headers }), {
+    controls: DRY_RUN_CONTROLS,
+    assumesEndpoints: true,
+    storing: [],
+    describeRule: (_route, { index }) => ({ index, matches: [], filters: [], policies: [], backends: [] }),
+  });
+  if (!explained.answers) return { problem: explained.problem };
   const [response] = explained.answers;
   return { outcome: response?.outcome, route: response?.route, rule: response?.ruleIndex };
 }

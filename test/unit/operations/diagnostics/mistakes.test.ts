@@ -3,6 +3,8 @@ import { expect } from 'chai';
 import { effectsOf } from '../../../../src/control-plane/translation/foreign-routes.js';
 import { translate } from '../../../../src/control-plane/translation/translate.js';
 import { remedyText } from '../../../../src/shared/causes/object-problems.js';
+import { DRY_RUN_CONTROLS } from '../../../../src/controls/dry-run-controls.js';
+import { parseRequest } from '../../../../src/tools/cli/explain-command.js';
 import { Diagnostics } from '../../../../src/operations/diagnostics/diagnostics.js';
 import * as k8s from '../../../support/manifests.js';
 import { clusterFrom, objectFrom } from '../../../support/translation/cluster.js';
@@ -63,6 +65,7 @@ function diagnosticsOf(site: Site): Diagnostics {
     tiers: none,
     storing: none,
     now: () => 0,
+    controls: DRY_RUN_CONTROLS,
   });
 }
 
@@ -235,13 +238,13 @@ describe('the report of a mistake in a cluster', () => {
     const backend = { service: { name: 'app', port: { number: 80 } } };
     const paths = ['/api/.*', '/'].map((path) => ({ path, pathType: 'ImplementationSpecific', backend }));
     const diagnostics = diagnosticsOf({ spec: { rules: [{ host: 'shop.test', http: { paths } }] } });
-    const request = { method: 'GET', url: new URL('http://shop.test/api/x'), headers: [] };
+    const request = parseRequest(['http://shop.test/api/x'], {});
     expect(JSON.stringify(diagnostics.explain(request))).to.include('compared as text');
   });
 
   it('names a class that another controller may serve only in explain', () => {
     const site = { spec: { ingressClassName: 'public' } };
-    const request = { method: 'GET', url: new URL('http://shop.test/'), headers: [] };
+    const request = parseRequest(['http://shop.test/'], {});
     expect(statusOf(site)).to.deep.equal([]);
     expect(JSON.stringify(diagnosticsOf(site).explain(request))).to.include(
       'IngressClass public does not exist',

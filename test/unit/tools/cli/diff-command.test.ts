@@ -280,7 +280,7 @@ describe('diff', () => {
     const before = [WEB, ADMIN, acl('office', 'admin')];
     const after = manifests([
       ...before,
-      route('shop/php', [rule(String.raw`/.*\.php`, 'a', 'RegularExpression')]),
+      route('shop/php', [rule(String.raw`/admin/.*\.php`, 'a', 'RegularExpression')]),
     ]);
     const { text, exitCode } = runDiff(manifests(before), after, { failOn: ['unprotected'] });
     expect(text).to.contain('loses IP ACL').and.contain("curl 'http://shop.test/admin/x.php'");
