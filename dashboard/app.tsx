@@ -84,13 +84,13 @@ export function App(): VNode {
         {overview && (
           <div class="stack view" data-freshness={state.freshness}>
             <Coverage overview={overview} />
-            <Generation.Provider value={generationOf(overview)}>
+            <Generation value={generationOf(overview)}>
               {isStarting(overview) ? (
                 <StartProblems overview={overview} />
               ) : (
                 <View {...{ location, overview, theme, traffic, observation }} />
               )}
-            </Generation.Provider>
+            </Generation>
           </div>
         )}
         {state.freshness === 'starting' && <Empty>Loading…</Empty>}
@@ -136,15 +136,15 @@ function View({
         <RoutesView overview={overview} traffic={traffic} query={query} />
       );
     case 'cache':
-      return <CacheView />;
+      return <CacheView query={query} />;
     case 'advice':
-      return <AdviceView observation={observation} />;
+      return <AdviceView observation={observation} query={query} />;
     case 'firewall':
-      return <FirewallView query={query} />;
+      return <FirewallView query={query} hasFirewall={overview.hasFirewall !== false} />;
     case 'detections':
       return <DetectionsView />;
     case 'certificates':
-      return <CertificatesView />;
+      return <CertificatesView query={query} />;
     case 'explain':
       return <ExplainView query={query} />;
     case 'tail':

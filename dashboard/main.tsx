@@ -2,5 +2,7 @@
 import { render } from 'preact';
 
 import { App } from './app.js';
+import { keepScrollPositions } from './data/scroll-positions.js';
 
+keepScrollPositions();
 render(<App />, document.body);

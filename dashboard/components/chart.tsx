@@ -20,6 +20,10 @@ interface ChartProps {
   readonly hint: string;
   /** Seconds since 1970. */
   readonly times: readonly number[];
+  /** The time at the right edge. */
+  readonly end: number;
+  /** The seconds that each value covers. Where the previous value is older than that, the line has a gap. */
+  readonly spans: readonly number[];
   readonly windowSeconds: number;
   readonly series: readonly Series[];
   readonly format: (value: number) => string;
@@ -29,11 +33,14 @@ interface ChartProps {
 }
 
 const HEIGHT = 150;
+/** The newest value is no longer current after this time. */
+const MAX_LAG_SECONDS = 5;
 const CLOCK = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' });
 
 /** A line chart. The legend shows the values under the pointer, or else the newest values. */
 export function Chart(props: ChartProps): VNode {
-  const { title, value, hint, times, series, format, theme, windowSeconds } = props;
+  const { title, value, hint, end, format, theme, windowSeconds } = props;
+  const { times, series } = withGaps(props);
   const element = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot | undefined>(undefined);
   const [hovered, setHovered] = useState<number | undefined>(undefined);
@@ -57,7 +64,8 @@ export function Chart(props: ChartProps): VNode {
   }, [theme, windowSeconds]);
   useEffect(() => {
     plot.current?.setData([[...times], ...series.map(({ values }) => values.map((each) => each ?? null))]);
-  }, [times, theme, windowSeconds]);
+    plot.current?.setScale('x', { min: end - windowSeconds, max: end });
+  }, [props.times, end, theme, windowSeconds]);
   const index = hovered ?? times.length - 1;
   return (
     <section class="card chart" aria-label={title}>
@@ -66,9 +74,14 @@ export function Chart(props: ChartProps): VNode {
         <small>{hovered === undefined ? '' : CLOCK.format((times[index] ?? 0) * 1000)}</small>
       </div>
       <p class="figure">
-        <strong>{value}</strong> <small>{value === '–' ? 'no requests' : hint}</small>
+        <strong>{value}</strong> <small>{hint}</small>
       </p>
-      <div ref={element} class="plot" role="img" aria-label={`Chart: ${title}`} />
+      <div
+        ref={element}
+        class="plot"
+        role="img"
+        aria-label={`Chart: ${title}${times.length > props.times.length ? ', with a gap' : ''}`}
+      />
       <ul class="legend" title="The latest values, or those under the pointer">
         {series.map(({ label, color, values }) => (
           <li key={label} class={color}>
@@ -78,6 +91,24 @@ export function Chart(props: ChartProps): VNode {
       </ul>
     </section>
   );
+}
+
+/** Adds an empty point wherever no value was recorded, also at the end. */
+function withGaps({ times, spans, series, end }: ChartProps): Pick<ChartProps, 'times' | 'series'> {
+  const points = times.flatMap((at, i) => {
+    const next = times[i + 1];
+    const isGap = next === undefined ? end - at > MAX_LAG_SECONDS : next - (spans[i + 1] ?? 0) - at > 0.5;
+    return isGap
+      ? [
+          { at, i },
+          { at: at + 0.5, i: -1 },
+        ]
+      : [{ at, i }];
+  });
+  return {
+    times: points.map(({ at }) => at),
+    series: series.map((each) => ({ ...each, values: points.map(({ i }) => each.values[i]) })),
+  };
 }
 
 function optionsOf(
@@ -102,12 +133,7 @@ function optionsOf(
       ],
     },
     scales: {
-      x: {
-        range: ({ data: [times] }) => {
-          const end = times[times.length - 1] ?? Date.now() / 1000;
-          return [end - windowSeconds, end];
-        },
-      },
+      x: { range: (_plot, min, max) => [min, max] },
       y: { range: (_plot, _min, max) => [0, max > minTop ? max * 1.1 : minTop] },
     },
     axes: [

@@ -7,11 +7,12 @@ import type { Overview } from '../../src/operations/management/api/overview.js';
 import { NO_TRAFFIC } from '../../src/operations/management/api/traffic.js';
 import { setQuery } from '../data/location.js';
 import { orDash, rateText, ratio } from '../data/numbers.js';
-import type { Traffic, TrafficById } from '../data/use-traffic.js';
+import { carriesRequests, type Traffic, type TrafficById, trafficOf } from '../data/use-traffic.js';
+import { pageOf, Pages } from './pages.js';
 import { type Column, ObjectName, Table } from './parts.js';
 
 const PAGE_SIZE = 50;
-const IDLE: Traffic = { total: NO_TRAFFIC, recent: NO_TRAFFIC, rate: undefined };
+const UNKNOWN: Traffic = { total: NO_TRAFFIC, recent: NO_TRAFFIC, rate: undefined };
 
 type Health = 'error' | 'warning' | 'ok' | 'unknown';
 
@@ -23,7 +24,7 @@ export interface Listed {
   readonly dependencies?: readonly string[];
 }
 
-export type Row<Item> = Item & Traffic & { readonly health: Health };
+export type Row<Item> = Item & Traffic & { readonly health: Health; readonly isUncounted: boolean };
 
 const RANKS = { error: 0, warning: 1, ok: 2, unknown: 2 };
 const ORDERS = new Map<string, (a: Row<Listed>, b: Row<Listed>) => number>([
@@ -36,8 +37,13 @@ const ORDERS = new Map<string, (a: Row<Listed>, b: Row<Listed>) => number>([
   ],
 ]);
 
-export const TRAFFIC_COLUMNS: readonly Column<Traffic>[] = [
-  { title: 'Rate', style: 'number', cell: ({ rate }) => orDash(rate, rateText) },
+export const TRAFFIC_COLUMNS: readonly Column<Row<Listed>>[] = [
+  {
+    title: 'Rate',
+    style: 'number',
+    cell: ({ rate, isUncounted }) =>
+      isUncounted ? <span class="muted">not counted</span> : orDash(rate, rateText),
+  },
   {
     title: '5xx',
     style: 'number',
@@ -60,6 +66,8 @@ interface ListProps<Item> {
   /** Absent for objects whose requests are not counted. */
   readonly traffic?: TrafficById | undefined;
   readonly query: URLSearchParams;
+  /** How well an item matches a word that is an address. Undefined if it does not. */
+  readonly scoreOf?: (item: Item, word: string) => number | undefined;
 }
 
 function namespaceOf({ id }: Listed): string {
@@ -82,83 +90,91 @@ function filtersOf(
   };
 }
 
+/** The scores of the items that match every word, by id. One that matches any address counts only if nothing else does. */
+function searched<Item extends Listed>(
+  items: readonly Item[],
+  search: string,
+  scoreOf: ListProps<Item>['scoreOf'],
+): ReadonlyMap<string, number> {
+  const words = search.match(/\S+/g) ?? [];
+  const found = items.flatMap((item) => {
+    const text = search && [labelOf(item.id), ...item.terms].join(' ').toLowerCase();
+    const scores = words.map((word) => {
+      const score = scoreOf?.(item, word);
+      return text.includes(word.toLowerCase()) ? 1 + (score ?? 0) : score;
+    });
+    if (!scores.every((score) => score !== undefined)) return [];
+    return { id: item.id, isSpecific: !scores.includes(0), sum: scores.reduce((a, b) => a + b, 0) };
+  });
+  const specific = found.filter(({ isSpecific }) => isSpecific);
+  return new Map((specific.length > 0 ? specific : found).map(({ id, sum }) => [id, sum]));
+}
+
 function rowsOf<Item extends Listed>({
   items,
   overview,
   traffic,
   query,
+  scoreOf,
 }: ListProps<Item>): readonly Row<Item>[] {
   const { namespace, health, search, order } = filtersOf(query);
-  const words = search.toLowerCase().split(/\s+/);
   const severities = new Map(
     overview.problems.toReversed().map(({ subject, severity }) => [subject, severity]),
   );
   const otherwise = defaultHealth(overview);
-  return items
-    .filter((item) => namespace === '' || namespaceOf(item) === namespace)
-    .filter(({ id, terms }) => {
-      const text = search && [labelOf(id), ...terms].join(' ').toLowerCase();
-      return words.every((word) => text.includes(word));
-    })
+  const inNamespace = items.filter((item) => namespace === '' || namespaceOf(item) === namespace);
+  const scores = searched(inNamespace, search, scoreOf);
+  const byOrder = ORDERS.get(order) ?? (() => 0);
+  const byScore = (a: Listed, b: Listed): number =>
+    query.has('sort') ? 0 : (scores.get(b.id) ?? 0) - (scores.get(a.id) ?? 0);
+  return inNamespace
+    .filter(({ id }) => scores.has(id))
     .map((item): Row<Item> => {
       const found = [item.id, ...(item.dependencies ?? [])].map((id) => severities.get(id));
       const worst = found.includes('error') ? 'error' : found.includes('warning') ? 'warning' : otherwise;
-      return { ...item, ...(traffic?.byId.get(item.id) ?? IDLE), health: worst };
+      const counts = carriesRequests(item.id) ? trafficOf(traffic, item.id) : undefined;
+      return {
+        ...item,
+        ...(counts ?? UNKNOWN),
+        isUncounted: traffic !== undefined && !counts,
+        health: worst,
+      };
     })
     .filter((row) => health === '' || row.health === health)
-    .sort(ORDERS.get(order) ?? (() => 0));
+    .sort((a, b) => byScore(a, b) || byOrder(a, b));
 }
 
 export function ObjectList<Item extends Listed>(props: ListProps<Item>): VNode {
   const { noun, items, columns, empty, traffic, query } = props;
   const [one, many] = noun;
   const rows = rowsOf(props);
-  const pages = Math.ceil(rows.length / PAGE_SIZE);
-  const page = Math.max(1, Math.min(pages, Math.floor(Number(query.get('page'))) || 1));
+  const page = pageOf(rows, query, PAGE_SIZE);
   const first: readonly Column<Row<Item>>[] = [
     { title: 'Health', cell: (row) => <span class={`badge ${row.health}`}>{row.health}</span> },
     { title: 'Name', style: 'text', cell: ({ id }) => <ObjectName id={id} /> },
   ];
-  const pageButton = (label: string, target: number): VNode => (
-    <button
-      disabled={target < 1 || target > pages}
-      onClick={() => {
-        setQuery({ page: String(target) });
-      }}
-    >
-      {label}
-    </button>
-  );
   return (
     <>
       <Filters {...props} />
       <div class="card list">
         <Table
           columns={[...first, ...columns]}
-          rows={rows.slice((page - 1) * PAGE_SIZE, page * PAGE_SIZE)}
+          rows={page.rows}
           keyOf={({ id }) => id}
           empty={items.length === 0 ? empty : `No ${one} matches the filters.`}
         />
         {rows.length > 0 && (
-          <div class="pages">
-            <span class="grow muted" role="status">
-              {rows.length.toLocaleString('en')} {rows.length === 1 ? one : many}.
-              {traffic && ' Traffic is that of the last minute, while this page is open.'}
-              {traffic?.isPartial && ' Only the first 1,023 routes are counted separately.'}
-            </span>
-            {pages > 1 && (
-              <span>
-                {pageButton('Previous', page - 1)} Page {page} of {pages} {pageButton('Next', page + 1)}
-              </span>
-            )}
-          </div>
+          <Pages page={page}>
+            {rows.length.toLocaleString('en')} {rows.length === 1 ? one : many}.
+            {traffic && ' Traffic is that of the last minute, while this page is open.'}
+          </Pages>
         )}
       </div>
     </>
   );
 }
 
-function Filters<Item extends Listed>({ items, overview, traffic, query }: ListProps<Item>): VNode {
+function Filters<Item extends Listed>({ items, overview, traffic, query, scoreOf }: ListProps<Item>): VNode {
   const { namespace, health, search, order } = filtersOf(query);
   const otherwise = defaultHealth(overview);
   const namespaces = [...new Set([...items.map(namespaceOf), namespace])]
@@ -166,7 +182,7 @@ function Filters<Item extends Listed>({ items, overview, traffic, query }: ListP
     .sort();
   return (
     <div class="fields">
-      <Search value={search} />
+      <Search value={search} hint={scoreOf ? 'A URL, host, path or name' : 'Any text in the list'} />
       <Choice label="Namespace" name="namespace" value={namespace} options={['', ...namespaces]} />
       <Choice label="Health" name="health" value={health} options={['', 'error', 'warning', otherwise]} />
       <Choice
@@ -179,7 +195,7 @@ function Filters<Item extends Listed>({ items, overview, traffic, query }: ListP
   );
 }
 
-function Search({ value }: { value: string }): VNode {
+export function Search({ value, hint }: { value: string; hint: string }): VNode {
   const input = useRef<HTMLInputElement>(null);
   useEffect(() => {
     const focusOnSlash = (event: KeyboardEvent): void => {
@@ -198,7 +214,7 @@ function Search({ value }: { value: string }): VNode {
       <input
         ref={input}
         type="search"
-        placeholder="Any text in the list (press /)"
+        placeholder={`${hint} (press /)`}
         value={value}
         onInput={({ currentTarget }) => {
           setQuery({ search: currentTarget.value, page: '' });

@@ -61,7 +61,7 @@ export function Meter({ value }: { value: number }): VNode {
   );
 }
 
-/** A long name or host wraps after a dot or slash, rather than within a word. */
+/** A long name or host wraps after a dot, slash or hyphen, rather than within a word. */
 export function Wrapping({ text }: { text: string }): VNode {
   return (
     <>
@@ -114,7 +114,7 @@ function linkTo(id: string): string | undefined {
   if (kind === 'Gateway' || kind === 'ListenerSet') return `#/gateways/${object}`;
   if (kind === 'Service' || kind === 'XBackend') return `#/backends/${/\/\d+$/.test(id) ? id : object}`;
   if (kind.endsWith('Policy')) return `#/policies/${object}`;
-  if (kind === 'Secret') return '#/certificates';
+  if (kind === 'Secret') return `#/certificates?search=${partsOf(id).name}`;
   return id.startsWith('Cache ') ? '#/cache' : undefined;
 }
 
@@ -160,11 +160,14 @@ export function Table<Row>({
   rows,
   empty,
   keyOf,
+  noteOf,
 }: {
   columns: readonly Column<Row>[];
   rows: readonly Row[];
   empty: ComponentChildren;
   keyOf?: (row: Row) => string | number;
+  /** A row with a note shows it in place of its cells. */
+  noteOf?: (row: Row) => string | undefined;
 }): VNode {
   if (rows.length === 0) return <Empty>{empty}</Empty>;
   return (
@@ -182,11 +185,17 @@ export function Table<Row>({
         <tbody>
           {rows.map((row, i) => (
             <tr key={keyOf?.(row) ?? i}>
-              {columns.map(({ title, cell, style }) => (
-                <td key={title} class={style} data-title={title}>
-                  {cell(row)}
+              {noteOf?.(row) === undefined ? (
+                columns.map(({ title, cell, style }) => (
+                  <td key={title} class={style} data-title={title}>
+                    {cell(row)}
+                  </td>
+                ))
+              ) : (
+                <td class="note" colSpan={columns.length}>
+                  {noteOf(row)}
                 </td>
-              ))}
+              )}
             </tr>
           ))}
         </tbody>

@@ -4,9 +4,9 @@ import { latencyText, percentText } from '../../src/operations/management/api/fo
 import { NO_TRAFFIC, type TrafficCounts } from '../../src/operations/management/api/traffic.js';
 import { hitRatio, numberText, orDash, rateText, ratio } from '../data/numbers.js';
 import type { Theme } from '../data/theme.js';
-import { RECENT_SECONDS, type TrafficById } from '../data/use-traffic.js';
+import { RECENT_SECONDS, type TrafficById, trafficOf } from '../data/use-traffic.js';
 import { Chart } from './chart.js';
-import { isRoute } from './parts.js';
+import { Empty, isRoute } from './parts.js';
 
 export interface TrafficProps {
   /** The id of a route or backend. */
@@ -61,13 +61,33 @@ const HIT_RATIO = {
   read: ((counts) => hitRatio(counts)) satisfies Read,
 } as const;
 
-export function TrafficCharts({ id, traffic, theme }: TrafficProps): VNode {
+/** `isCached` is false for a route without a cache policy. */
+export function TrafficCharts({
+  id,
+  traffic,
+  theme,
+  isCached = true,
+}: TrafficProps & { readonly isCached?: boolean }): VNode {
+  const own = trafficOf(traffic, id);
+  if (!traffic) return <Empty>Loading its traffic…</Empty>;
+  if (!own)
+    return (
+      <p class="notice warning">
+        Its requests are not counted, because there are more {isRoute(id) ? 'routes' : 'backends'} than the
+        gateway counts separately. The live tail and the access log show them.
+      </p>
+    );
   const figures = isRoute(id) ? [...FIGURES, HIT_RATIO] : FIGURES;
-  const intervals = traffic?.intervals ?? [];
-  const { recent = NO_TRAFFIC, total = NO_TRAFFIC } = traffic?.byId.get(id) ?? {};
+  const { intervals, seconds, atMs } = traffic;
+  const { recent, total } = own;
   const revalidations = total.cacheRevalidations;
-  const seconds = intervals.reduce((sum, interval) => sum + interval.seconds, 0);
-  const times = intervals.map(({ atMs }) => atMs / 1000);
+  const times = intervals.map((each) => each.atMs / 1000);
+  const hintOf = (title: string, value: number | undefined): string => {
+    if (title === HIT_RATIO.title && !isCached) return 'not cached';
+    if (seconds === 0) return 'loading';
+    if (value !== undefined) return `in the last ${Math.min(RECENT_SECONDS, Math.round(seconds))} s`;
+    return recent.requests > 0 ? 'no requests to a cached rule' : 'no requests';
+  };
   return (
     <>
       <div class="charts narrow">
@@ -76,8 +96,10 @@ export function TrafficCharts({ id, traffic, theme }: TrafficProps): VNode {
             key={figure.title}
             {...figure}
             value={orDash(read(recent, seconds), figure.format)}
-            hint={`in the last ${Math.min(RECENT_SECONDS, Math.round(seconds))} s`}
+            hint={hintOf(figure.title, read(recent, seconds))}
             times={times}
+            spans={intervals.map((each) => each.seconds)}
+            end={atMs / 1000}
             series={[
               {
                 label,
@@ -94,6 +116,7 @@ export function TrafficCharts({ id, traffic, theme }: TrafficProps): VNode {
         Since the gateway started: {numberText(total.requests)} requests, {numberText(total.clientErrors)}{' '}
         with 4xx, {numberText(total.serverErrors)} with 5xx
         {isRoute(id) &&
+          isCached &&
           `, ${numberText(total.cacheHits - revalidations)} cache hits, ${numberText(revalidations)} revalidations`}
         .
       </p>

@@ -35,7 +35,7 @@ export function setQuery(changes: Readonly<Record<string, string>>): void {
     else query.set(name, value);
   }
   const [path = ''] = location.hash.slice(2).split('?');
-  history.replaceState(null, '', `#/${path}${query.size > 0 ? `?${query.toString()}` : ''}`);
+  history.replaceState(history.state, '', `#/${path}${query.size > 0 ? `?${query.toString()}` : ''}`);
   dispatchEvent(new HashChangeEvent('hashchange'));
 }
 
@@ -43,7 +43,8 @@ export function setQuery(changes: Readonly<Record<string, string>>): void {
 export function submitToQuery(event: SubmitEvent & { readonly currentTarget: HTMLFormElement }): void {
   event.preventDefault();
   const fields = [...new FormData(event.currentTarget)];
-  setQuery(
-    Object.fromEntries(fields.map(([name, value]) => [name, typeof value === 'string' ? value.trim() : ''])),
+  const values = fields.map(
+    ([name, value]) => [name, typeof value === 'string' ? value.trim() : ''] as const,
   );
+  setQuery({ ...Object.fromEntries(values), page: '' });
 }

@@ -9,8 +9,8 @@ export function useOverview(): Polled<Overview> {
     async (signal, previous) => {
       const known = previous?.samples ?? [];
       const since = known.at(-1)?.atMs ?? 0;
-      const overview = await requestJson<Overview>(`overview?since=${since}`, signal);
-      const oldest = (overview.samples.at(-1)?.atMs ?? since) - HISTORY_MS;
+      const overview = await requestJson<Overview>(`overview?live&since=${since}`, signal);
+      const oldest = (overview.atMs ?? since) - HISTORY_MS;
       return { ...overview, samples: [...known.filter(({ atMs }) => atMs > oldest), ...overview.samples] };
     },
     'overview',

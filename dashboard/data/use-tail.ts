@@ -1,72 +1,76 @@
 import { useEffect, useState } from 'preact/hooks';
 
-import type { TailEntry } from '../../src/shared/ir/tail.js';
 import { tailLines } from '../../src/operations/management/api/tail.js';
 import { request, RequestError } from './request.js';
-
-export interface TailRow extends TailEntry {
-  readonly replica: string;
-  readonly sequence: number;
-}
+import { TailLog, type TailRow } from './tail-log.js';
 
 interface Tail {
   /** Newest first. */
   readonly rows: readonly TailRow[];
-  readonly dropped: number;
+  readonly isConnected: boolean;
   readonly error?: RequestError | undefined;
 }
 
-const MAX_ROWS = 200;
 const RENDER_MS = 250;
 const RECONNECT_MS = 2_000;
-let sequence = 0;
+/** The gateway sends an empty line every 15 s. */
+const SILENCE_MS = 40_000;
+/** It outlives the view, so that the rows are still there after a link and Back. */
+const log = new TailLog();
 
-/** Streams while `isActive`. A hidden tab disconnects, so that the gateway does no work for it. */
-export function useTail(parameters: string, isActive: boolean): Tail {
-  const [tail, setTail] = useState<Tail>({ rows: [], dropped: 0 });
-  const [connection, setConnection] = useState(0);
+/** Streams while the view is open, also in a hidden tab. */
+export function useTail(parameters: string): Tail {
+  const [tail, setTail] = useState<Tail>({ rows: log.rows, isConnected: false });
   useEffect(() => {
     const controller = new AbortController();
     const { signal } = controller;
-    const reconnect = (): void => {
-      if (!signal.aborted) setConnection(connection + 1);
-    };
-    document.addEventListener('visibilitychange', reconnect, { signal });
-    let latest: Tail = { ...tail, error: undefined };
-    const timer = setInterval(() => {
-      setTail(latest);
-    }, RENDER_MS);
+    let connection: Omit<Tail, 'rows'> = { isConnected: false };
+    let retry: number | undefined;
     const read = async (): Promise<void> => {
-      const { body } = await request(`tail?${parameters}`, signal);
-      for await (const line of tailLines(chunksOf(body))) {
-        if ('dropped' in line) latest = { ...latest, dropped: latest.dropped + line.dropped };
-        else if ('status' in line)
-          latest = { ...latest, rows: withRow(latest.rows, { ...line, sequence: sequence++ }) };
-      }
-      setTimeout(reconnect, RECONNECT_MS);
+      const silence = new AbortController();
+      const { body } = await request(`tail?${parameters}`, AbortSignal.any([signal, silence.signal]));
+      connection = { isConnected: true };
+      log.connected(parameters);
+      for await (const line of tailLines(chunksOf(body, silence))) log.add(line);
     };
-    if (isActive && !document.hidden) {
-      read().catch((cause: unknown) => {
-        const error = RequestError.of(cause);
-        latest = { ...latest, error };
-        if (error.status === 0 || error.status >= 429) setTimeout(reconnect, RECONNECT_MS);
-      });
-    }
+    const connect = async (): Promise<void> => {
+      const error = await read().then(
+        () => undefined,
+        (cause: unknown) => RequestError.of(cause),
+      );
+      if (signal.aborted) return;
+      connection = { isConnected: false, error };
+      log.disconnected('the connection to the gateway was lost');
+      if (error?.isTemporary !== false) retry = setTimeout(() => void connect(), RECONNECT_MS);
+    };
+    const timer = setInterval(() => {
+      if (!document.hidden) setTail({ ...connection, rows: log.rows });
+    }, RENDER_MS);
+    void connect();
     return () => {
       controller.abort();
       clearInterval(timer);
+      clearTimeout(retry);
+      log.disconnected('this view was not open');
     };
-  }, [parameters, isActive, connection]);
+  }, [parameters]);
   return tail;
 }
 
-/** Workers and replicas report in batches, so rows do not arrive in the order of their times. */
-function withRow(rows: readonly TailRow[], row: TailRow): readonly TailRow[] {
-  return [row, ...rows].sort((a, b) => b.atMs - a.atMs).slice(0, MAX_ROWS);
-}
-
-/** Safari cannot iterate over a stream. */
-async function* chunksOf(body: ReadableStream<Uint8Array> | null): AsyncGenerator<Uint8Array> {
+/** Safari cannot iterate over a stream. `silence` is aborted if nothing arrives for too long. */
+async function* chunksOf(
+  body: ReadableStream<Uint8Array> | null,
+  silence: AbortController,
+): AsyncGenerator<Uint8Array> {
   const reader = body?.getReader();
-  for (let next = await reader?.read(); next && !next.done; next = await reader?.read()) yield next.value;
+  for (;;) {
+    const timer = setTimeout(() => {
+      silence.abort();
+    }, SILENCE_MS);
+    const next = await reader?.read().finally(() => {
+      clearTimeout(timer);
+    });
+    if (!next || next.done) return;
+    yield next.value;
+  }
 }

@@ -12,6 +12,9 @@ import { usePolling } from './use-polling.js';
 /** The gateway keeps only totals for routes and backends, so the page records their history while it is open. */
 export const RECENT_SECONDS = 60;
 
+/** Allows for a slow connection to the gateway. */
+const MAX_INTERVAL_MS = 4 * SAMPLE_MS;
+
 export interface Traffic {
   /** Since the gateway started. */
   readonly total: TrafficCounts;
@@ -36,34 +39,55 @@ export interface TrafficById {
   readonly queues: TrafficReport['queues'];
   /** Oldest first. */
   readonly intervals: readonly Interval[];
-  /** Some routes are counted together. */
-  readonly isPartial: boolean;
+  /** The routes and backends beyond the limit of those that are counted. */
+  readonly uncounted: ReadonlySet<string>;
+  readonly series: TrafficReport['series'];
+  /** The sum of the intervals. */
+  readonly seconds: number;
+}
+
+/** Undefined if the figures are unknown: they are still loading, or the object is not counted. */
+export function trafficOf(traffic: TrafficById | undefined, id: string): Traffic | undefined {
+  if (!traffic || traffic.uncounted.has(id)) return undefined;
+  const rate = traffic.seconds > 0 ? 0 : undefined;
+  return traffic.byId.get(id) ?? { total: NO_TRAFFIC, recent: NO_TRAFFIC, rate };
+}
+
+/** TCP, TLS and UDP routes carry no requests. */
+export function carriesRequests(id: string): boolean {
+  return !/^(TCP|TLS|UDP)Route/.test(id);
 }
 
 export function useTraffic(): TrafficById | undefined {
   return usePolling<TrafficById>(
-    async (signal, previous) => withReport(previous, await requestJson<TrafficReport>('traffic', signal)),
+    async (signal, previous) =>
+      withReport(previous, await requestJson<TrafficReport>('traffic?live', signal)),
     'traffic',
     SAMPLE_MS,
   ).data;
 }
 
-function withReport(
-  previous: TrafficById | undefined,
-  { atMs, routes, backends, queues }: TrafficReport,
-): TrafficById {
-  const totals = [...routes, ...backends].filter(({ id }) => id !== 'other');
-  const startMs = atMs - RECENT_SECONDS * 1000;
-  const intervals = (previous?.intervals ?? []).filter((interval) => interval.atMs > startMs);
-  // After a long pause, as in a hidden tab, the difference is not recent traffic.
-  if (previous && previous.atMs > startMs && previous.atMs < atMs) {
-    const counts = new Map<string, TrafficCounts>();
-    for (const total of totals) {
-      const added = combineCounts(total, previous.byId.get(total.id)?.total ?? NO_TRAFFIC, minus);
-      if (added.requests > 0) counts.set(total.id, added);
-    }
-    intervals.push({ atMs, seconds: (atMs - previous.atMs) / 1000, counts });
+/** After a pause, a restart or the loss of a replica, the difference is not the traffic of one interval. */
+function intervalsSince(
+  previous: TrafficById,
+  { atMs, series, routes, backends }: TrafficReport,
+): readonly Interval[] {
+  const recent = previous.intervals.filter((interval) => interval.atMs > atMs - RECENT_SECONDS * 1000);
+  const elapsedMs = atMs - previous.atMs;
+  if (previous.series !== series || elapsedMs <= 0 || elapsedMs > MAX_INTERVAL_MS) return recent;
+  const counts = new Map<string, TrafficCounts>();
+  for (const total of [...routes, ...backends]) {
+    const added = combineCounts(total, previous.byId.get(total.id)?.total ?? NO_TRAFFIC, minus);
+    if (added.requests > 0) counts.set(total.id, added);
   }
+  return [...recent, { atMs, seconds: elapsedMs / 1000, counts }];
+}
+
+function withReport(previous: TrafficById | undefined, report: TrafficReport): TrafficById {
+  const { atMs, series, routes, backends, queues, uncountedRoutes = [], uncountedBackends = [] } = report;
+  const uncounted = new Set([...uncountedRoutes, ...uncountedBackends]);
+  const totals = [...routes, ...backends].filter(({ id }) => !uncounted.has(id));
+  const intervals = previous ? intervalsSince(previous, report) : [];
   const seconds = intervals.reduce((sum, interval) => sum + interval.seconds, 0);
   const sums = new Map<string, TrafficCounts>();
   for (const [id, added] of intervals.flatMap(({ counts }) => [...counts]))
@@ -74,5 +98,5 @@ function withReport(
       return [total.id, { total, recent, rate: seconds > 0 ? recent.requests / seconds : undefined }];
     }),
   );
-  return { atMs, byId, queues, intervals, isPartial: routes.some(({ id }) => id === 'other') };
+  return { atMs, series, byId, queues, intervals, seconds, uncounted };
 }

@@ -19,6 +19,9 @@ import {
   sizeText,
 } from '../../src/operations/management/api/format.js';
 import { Card, type Column, Empty, Failure, Meter, ObjectName, Stat, Table } from '../components/parts.js';
+import { Yaml } from '../components/yaml.js';
+import { setQuery } from '../data/location.js';
+import { timeText } from '../data/numbers.js';
 import type { Observation } from '../data/use-observation.js';
 import { useJson } from '../data/use-polling.js';
 
@@ -37,10 +40,11 @@ const OTHERS: readonly Column<RouteAdvice>[] = [
   {
     title: 'Result',
     style: 'wide',
-    cell: ({ summary, verdict }) => (
+    cell: ({ route, summary, verdict }) => (
       <>
         {summary.replace(SEE_CACHE_COMMAND, '')}
         {verdict === 'cached' && <a href="#/cache">See the reasons for its misses.</a>}
+        {verdict === 'too-little-traffic' && <a href={`#/advice?route=${route}`}> Choose this route.</a>}
       </>
     ),
   },
@@ -49,55 +53,93 @@ const OTHERS: readonly Column<RouteAdvice>[] = [
 /** The verdicts that get a card, with the gains first. The other routes share a table. */
 const DETAILED: readonly RouteAdvice['verdict'][] = ['cache', 'time-series', 'unsafe', 'no-gain'];
 
-export function AdviceView({ observation }: { observation: Observation }): VNode {
+interface AdviceProps {
+  readonly observation: Observation;
+  readonly query: URLSearchParams;
+}
+
+export function AdviceView(props: AdviceProps): VNode {
   const { data, error } = useJson<AdviceState>('advice', 1_000);
+  const { advice, latest, observingUntilMs } = data ?? {};
+  const shown = (props.query.has('latest') ? latest : undefined) ?? advice;
   return (
     <>
       <h1>Cache advice</h1>
       <Failure error={error} />
-      {data && <Controls observation={observation} untilMs={data.observingUntilMs} />}
-      {data &&
-        (data.advice ? (
-          <Result advice={data.advice} />
-        ) : (
-          <Empty>
-            Observe live traffic to learn what a cache policy would save. No bodies or header values are kept.
-          </Empty>
-        ))}
+      {props.observation.error && (
+        <p class="notice warning" role="alert">
+          {props.observation.error}
+        </p>
+      )}
+      {data && <Controls {...props} untilMs={observingUntilMs} />}
+      {latest && <Latest latest={latest} isShown={shown === latest} />}
+      {shown && <Result advice={shown} />}
+      {data && !shown && (
+        <Empty>
+          Observe live traffic to learn what a cache policy would save. No bodies or header values are kept. A
+          restart of the gateway ends an observation, and discards its advice.
+        </Empty>
+      )}
     </>
+  );
+}
+
+function Latest({ latest, isShown }: { latest: Advice; isShown: boolean }): VNode {
+  return (
+    <p class="notice">
+      The observation from {timeText(latest.startedAtMs)} was shorter, or covered less traffic, so the earlier
+      advice is kept.{' '}
+      {isShown ? (
+        <a href="#/advice">Show the earlier advice</a>
+      ) : (
+        <a href="#/advice?latest">Show the new result</a>
+      )}
+    </p>
   );
 }
 
 function Controls({
   observation,
+  query,
   untilMs,
-}: {
-  observation: Observation;
-  untilMs: number | undefined;
-}): VNode {
-  const { isRunning, error, start, stop } = observation;
+}: AdviceProps & { readonly untilMs: number | undefined }): VNode {
+  const { isRunning, start, stop } = observation;
+  const route = query.get('route') ?? '';
   return (
-    <>
-      <Failure error={error} />
-      <div class="fields">
-        {untilMs !== undefined && (
-          <span role="status">Observing traffic: {ageText((untilMs - Date.now()) / 1000)} left</span>
-        )}
-        {isRunning && <button onClick={stop}>Stop and show advice</button>}
-        {untilMs === undefined &&
-          !isRunning &&
-          ['1m', '10m'].map((time) => (
-            <button
-              key={time}
-              onClick={() => {
-                start(time);
-              }}
-            >
-              Observe for {time}
-            </button>
-          ))}
-      </div>
-    </>
+    <div class="fields">
+      <label class="grow">
+        Only this route
+        <input
+          placeholder="All routes, or namespace/name"
+          value={route}
+          onInput={({ currentTarget }) => {
+            setQuery({ route: currentTarget.value.trim() });
+          }}
+        />
+      </label>
+      {isRunning ? (
+        <button onClick={stop}>Stop and show advice</button>
+      ) : (
+        ['1m', '10m'].map((time) => (
+          <button
+            key={time}
+            disabled={untilMs !== undefined}
+            onClick={() => {
+              start(time, route);
+              setQuery({ latest: '1' });
+            }}
+          >
+            Observe for {time}
+          </button>
+        ))
+      )}
+      {untilMs !== undefined && (
+        <p class="full" role="status">
+          Observing traffic: {ageText((untilMs - Date.now()) / 1000)} left.{' '}
+          {!isRunning && 'Another tab or command started this observation, and only one runs at a time.'}
+        </p>
+      )}
+    </div>
   );
 }
 
@@ -111,8 +153,8 @@ function Result({ advice }: { advice: Advice }): VNode {
   return (
     <>
       <p class="muted">
-        Observed {replica} for {ageText(observedMs / 1000)} from {new Date(startedAtMs).toLocaleTimeString()}.
-        Savings are for an empty cache of {sizeText(cacheBytes)}. {omissionText(advice)}
+        Observed {replica} for {ageText(observedMs / 1000)} from {timeText(startedAtMs)}. Savings are for an
+        empty cache of {sizeText(cacheBytes)}. {omissionText(advice)}
       </p>
       {routes.length === 0 && <Empty>No request reached a backend.</Empty>}
       {detailed.map((route) => (
@@ -152,7 +194,7 @@ function RouteCard({ advice }: { advice: RouteAdvice }): VNode {
                   <li key={line}>{line}</li>
                 ))}
               </ul>
-              <pre class="mono">{policy}</pre>
+              <Yaml text={policy} />
             </div>
             {bySize.length > 0 && <Table columns={SIZES} rows={bySize} empty="" />}
           </div>
@@ -167,7 +209,7 @@ function RouteCard({ advice }: { advice: RouteAdvice }): VNode {
             </ul>
           </div>
         ))}
-        {advice.assets?.manifests !== undefined && <pre class="mono">{advice.assets.manifests}</pre>}
+        {advice.assets?.manifests !== undefined && <Yaml text={advice.assets.manifests} />}
       </div>
     </Card>
   );

@@ -9,10 +9,11 @@ import {
   type SeriesReport,
   type TierReport,
 } from '../../src/operations/management/api/cache.js';
-import { ageText, sizeText } from '../../src/operations/management/api/format.js';
-import { Card, type Column, Failure, Meter, ObjectName, Table } from '../components/parts.js';
+import { ageText, countText, sizeText } from '../../src/operations/management/api/format.js';
+import { Card, type Column, Failure, Meter, ObjectName, Stat, Table } from '../components/parts.js';
 import { numberText, orDash } from '../data/numbers.js';
 import { useJson } from '../data/use-polling.js';
+import { CacheAddress } from './cache-address.js';
 
 /** The gateway walks over all cached objects for each report. */
 const REFRESH_MS = 15_000;
@@ -37,7 +38,7 @@ const TIERS: readonly Column<TierReport>[] = [
     ),
   },
   { title: 'Objects', style: 'number', cell: ({ objects }) => orDash(objects, numberText) },
-  { title: 'Size', style: 'number', cell: ({ bytes }) => orDash(bytes, sizeText) },
+  { title: 'Allocated', style: 'number', cell: ({ bytes }) => orDash(bytes, sizeText) },
   { title: 'Limit', style: 'number', cell: ({ maxBytes }) => orDash(maxBytes, sizeText) },
   {
     title: 'Used',
@@ -55,7 +56,12 @@ const SECOND_TIERS: readonly Column<TierReport>[] = [
 ];
 
 const ROUTES: readonly Column<RouteHits>[] = [
-  { title: 'Route', style: 'wide', cell: ({ route }) => <ObjectName id={route} /> },
+  {
+    title: 'Route',
+    style: 'wide',
+    cell: ({ route }) =>
+      route === 'other' ? 'Routes that are not counted separately' : <ObjectName id={route} />,
+  },
   { title: 'Requests', style: 'number', cell: ({ requests }) => numberText(requests) },
   {
     title: 'Hit ratio',
@@ -84,7 +90,7 @@ const MISSES: readonly Column<MissReason>[] = [
 ];
 
 const SERIES: readonly Column<SeriesReport>[] = [
-  { title: 'Route', cell: ({ route }) => <ObjectName id={route} /> },
+  { title: 'Route', style: 'text', cell: ({ route }) => <ObjectName id={route} /> },
   { title: 'Queries', style: 'number', cell: (counts) => numberText(rangeQueriesOf(counts)) },
   {
     title: 'Accelerated',
@@ -134,7 +140,25 @@ const OBJECTS: readonly Column<StoredAddress>[] = [
   { title: 'Age', style: 'number', cell: ({ storedAtMs }) => ageText((Date.now() - storedAtMs) / 1000) },
 ];
 
-export function CacheView(): VNode {
+function Totals({ report: { total, saved } }: { report: CacheReport }): VNode {
+  return (
+    <div class="stats">
+      <Stat
+        label="In memory"
+        value={sizeText(total.bytes)}
+        hint={`${countText(total.objects, 'object')}, ${countText(total.hits, 'use')}`}
+      />
+      <Stat
+        label="Backend requests saved"
+        value={orDash(saved?.requests, numberText)}
+        hint="since the start"
+      />
+      <Stat label="Backend bytes saved" value={orDash(saved?.bytes, sizeText)} hint="since the start" />
+    </div>
+  );
+}
+
+export function CacheView({ query }: { query: URLSearchParams }): VNode {
   const [version, setVersion] = useState(0);
   const { data, error } = useJson<CacheReport>('cache', REFRESH_MS, String(version));
   const refresh = (): void => {
@@ -146,10 +170,15 @@ export function CacheView(): VNode {
         <h1>Cache</h1>
         <button onClick={refresh}>Refresh</button>
       </div>
+      <CacheAddress query={query} />
       <Failure error={error} />
       {data && (
         <>
-          <Card title="Tiers">
+          <Totals report={data} />
+          <Card
+            title="Tiers"
+            hint="allocated space includes overhead, and replaced objects until their space is needed"
+          >
             <Table
               columns={data.tiers.some(({ hits }) => hits !== undefined) ? SECOND_TIERS : TIERS}
               rows={data.tiers}

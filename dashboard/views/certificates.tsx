@@ -1,35 +1,89 @@
 import type { VNode } from 'preact';
 
 import { EXPIRY_WARNING_MS, type InventoryEntry } from '../../src/operations/management/api/certificates.js';
-import { ageText, countText, labelOf } from '../../src/operations/management/api/format.js';
-import { Card, type Column, Failure, Table } from '../components/parts.js';
+import { ageText, countText } from '../../src/operations/management/api/format.js';
+import { Search } from '../components/object-list.js';
+import { pageOf, Pages } from '../components/pages.js';
+import { type Column, Failure, ObjectName, ObjectNames, Table, Wrapping } from '../components/parts.js';
+import { pastedUrl } from '../data/route-search.js';
 import { useJson } from '../data/use-polling.js';
 
-const MAX_ROWS = 500;
+const PAGE_SIZE = 50;
 
 const COLUMNS: readonly Column<InventoryEntry>[] = [
   { title: 'Expires', cell: (entry) => <Expiry {...entry} /> },
   { title: 'Date (UTC)', cell: ({ validTo }) => validTo.slice(0, 16).replace('T', ' ') },
-  { title: 'Secret', style: 'text', cell: ({ secret }) => <b>{secret}</b> },
+  {
+    title: 'Secret',
+    style: 'text',
+    cell: ({ secret }) => (
+      <b>
+        <Wrapping text={secret} />
+      </b>
+    ),
+  },
   {
     title: 'Names',
     style: 'wide',
-    cell: ({ names }) => <span class="mono">{names.replaceAll(/DNS:|IP Address:/g, '')}</span>,
+    cell: (entry) => (
+      <span class="mono">
+        <Wrapping text={namesOf(entry).join(', ')} />
+      </span>
+    ),
   },
-  { title: 'Issuer', style: 'text', cell: ({ issuer }) => issuer.split('\n').at(-1) },
-  {
-    title: 'Used by',
-    style: 'text',
-    cell: ({ usedBy }) => usedBy.map((user) => <div key={user}>{userText(user)}</div>),
-  },
+  { title: 'Issuer', style: 'text', cell: ({ issuer }) => <span title={issuer}>{issuerText(issuer)}</span> },
+  { title: 'Used by', style: 'text', cell: (entry) => <Users {...entry} /> },
 ];
 
+function namesOf({ names }: InventoryEntry): readonly string[] {
+  return names.replaceAll(/DNS:|IP Address:/g, '').split(', ');
+}
+
+/** The common name and the organization, wherever they stand in the distinguished name. */
+function issuerText(issuer: string): string {
+  const parts = issuer.split('\n');
+  const values = ['CN=', 'O='].flatMap(
+    (type) => parts.find((part) => part.startsWith(type))?.slice(type.length) ?? [],
+  );
+  return (values.length > 0 ? [...new Set(values)] : parts).join(', ').replaceAll('\\,', ',');
+}
+
+function Users({ usedBy, ingresses = [] }: InventoryEntry): VNode {
+  return (
+    <>
+      {ingresses.length > 0 && <ObjectNames ids={ingresses} />}
+      {usedBy.map((user) => (
+        <div key={user}>
+          <User user={user} />
+        </div>
+      ))}
+    </>
+  );
+}
+
 /** A listener is `Gateway/namespace/name/listener`; anything else is a backend. */
-function userText(user: string): string {
-  const [kind = '', namespace = '', name = '', listener] = user.split('/');
-  if (listener === undefined || kind === 'Service') return labelOf(user);
+function User({ user }: { user: string }): VNode {
+  const [kind = '', namespace = '', name = '', section] = user.split('/');
   const [, ingressClass] = name.split('ingress:');
-  return ingressClass ? `IngressClass ${ingressClass}` : `${kind} ${namespace}/${name}, listener ${listener}`;
+  if (ingressClass) return <small>IngressClass {ingressClass}</small>;
+  const isListener = kind === 'Gateway' || kind === 'ListenerSet';
+  return (
+    <>
+      {/* The key of a backend ends with its protocol and settings. */}
+      <ObjectName id={`${kind}/${namespace}/${name.replace(/[^\w.-].*/, '')}`} />
+      {isListener && section !== undefined && <small> listener {section}</small>}
+    </>
+  );
+}
+
+/** A host or URL also finds the certificate with its wildcard. */
+function matches(entry: InventoryEntry, word: string): boolean {
+  const { secret, names, issuer, usedBy, ingresses = [] } = entry;
+  if ([secret, names, issuer, ...usedBy, ...ingresses].join(' ').toLowerCase().includes(word)) return true;
+  const host = pastedUrl(word)?.hostname;
+  return (
+    host !== undefined && namesOf(entry).some((name) => [host, host.replace(/^[^.]+/, '*')].includes(name))
+  );
 }
 
 function Expiry({ validTo, isAutomatic }: InventoryEntry): VNode {
@@ -42,23 +96,36 @@ function Expiry({ validTo, isAutomatic }: InventoryEntry): VNode {
   );
 }
 
-export function CertificatesView(): VNode {
+export function CertificatesView({ query }: { query: URLSearchParams }): VNode {
   const { data, error } = useJson<readonly InventoryEntry[]>('certificates', 30_000);
+  const search = query.get('search') ?? '';
+  const words = search.toLowerCase().split(/\s+/);
+  const found = (data ?? []).filter((entry) => words.every((word) => matches(entry, word)));
+  const page = pageOf(found, query, PAGE_SIZE);
   return (
     <>
       <h1>Certificates</h1>
+      <div class="fields">
+        <Search value={search} hint="A host, Secret, issuer or Ingress" />
+      </div>
       <Failure error={error} />
       {data && (
-        <Card
-          title={`${countText(data.length, 'certificate')} in service`}
-          hint={data.length > MAX_ROWS ? `the ${MAX_ROWS} that expire first` : 'earliest expiry first'}
-        >
+        <div class="card">
           <Table
             columns={COLUMNS}
-            rows={data.slice(0, MAX_ROWS)}
-            empty="No listener terminates TLS. Add certificateRefs to an HTTPS listener, or spec.tls to an Ingress."
+            rows={page.rows}
+            empty={
+              data.length > 0
+                ? 'No certificate in service matches the search.'
+                : 'No listener terminates TLS. Add certificateRefs to an HTTPS listener, or spec.tls to an Ingress.'
+            }
           />
-        </Card>
+          {found.length > 0 && (
+            <Pages page={page}>
+              {countText(found.length, 'certificate')} in service, earliest expiry first.
+            </Pages>
+          )}
+        </div>
       )}
     </>
   );

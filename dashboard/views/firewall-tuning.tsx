@@ -9,20 +9,22 @@ import {
 } from '../../src/operations/management/api/waf/propose-policy.js';
 import type { TuningData } from '../../src/operations/management/api/waf/tuning-data.js';
 import { Card, Failure } from '../components/parts.js';
+import { QueryForm } from '../components/query-form.js';
+import { Yaml } from '../components/yaml.js';
 import { useJson } from '../data/use-polling.js';
 
 interface Choice {
   readonly since: string;
   readonly minClients: number;
   /** Differs for each click, so that the observations are loaded again. */
-  readonly atMs: number;
+  readonly version: number;
 }
 
-function Proposals({ since, minClients, atMs }: Choice): VNode {
+function Proposals({ since, minClients, version }: Choice): VNode {
   const { data, error } = useJson<TuningData>(
     `waf-observations?since=${encodeURIComponent(since)}`,
     undefined,
-    String(atMs),
+    String(version),
   );
   if (error || !data) return <Failure error={error} />;
   const proposals = proposePolicies(data, minClients);
@@ -35,7 +37,7 @@ function Proposals({ since, minClients, atMs }: Choice): VNode {
           title={`Policy for ${proposal.firewall.policy}`}
           hint={countText(proposal.changes.length, 'change')}
         >
-          <pre class="mono">{proposalYaml(proposal)}</pre>
+          <Yaml text={proposalYaml(proposal)} />
         </Card>
       ))}
     </>
@@ -43,21 +45,15 @@ function Proposals({ since, minClients, atMs }: Choice): VNode {
 }
 
 /** What `tune-waf` prints. The observations can be large, so they are loaded only on request. */
-export function FirewallTuning(): VNode {
-  const [choice, setChoice] = useState<Choice>();
+export function FirewallTuning({ query }: { query: URLSearchParams }): VNode {
+  const [version, setVersion] = useState(0);
+  const minClients = Number(query.get('clients'));
   return (
     <>
-      <form
-        class="fields"
-        onSubmit={(event) => {
-          event.preventDefault();
-          const form = new FormData(event.currentTarget);
-          const since = form.get('since');
-          setChoice({
-            since: typeof since === 'string' ? since.trim() : '',
-            minClients: Number(form.get('clients')),
-            atMs: Date.now(),
-          });
+      <QueryForm
+        query={query}
+        onSubmit={() => {
+          setVersion(version + 1);
         }}
       >
         <label class="grow">
@@ -69,8 +65,8 @@ export function FirewallTuning(): VNode {
           <input name="clients" type="number" min={1} required defaultValue={String(DEFAULT_MIN_CLIENTS)} />
         </label>
         <button>Propose a policy</button>
-      </form>
-      {choice && <Proposals {...choice} />}
+      </QueryForm>
+      {minClients >= 1 && <Proposals since={query.get('since') ?? ''} {...{ minClients, version }} />}
     </>
   );
 }

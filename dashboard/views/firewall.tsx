@@ -1,13 +1,21 @@
 import type { VNode } from 'preact';
 
 import type { WafEvent, WafFinding } from '../../src/shared/ir/waf-finding.js';
-import { countText, partsOf } from '../../src/operations/management/api/format.js';
-import { Card, type Column, Failure, Table } from '../components/parts.js';
-import { submitToQuery } from '../data/location.js';
+import { countText } from '../../src/operations/management/api/format.js';
+import { MAX_KEPT_FINDINGS, MAX_LISTED_FINDINGS } from '../../src/operations/management/api/waf/findings.js';
+import { pageOf, Pages } from '../components/pages.js';
+import { type Column, Failure, ObjectName, Table, Wrapping } from '../components/parts.js';
+import { PauseButton, PauseNotice, usePause } from '../components/pause.js';
+import { QueryForm } from '../components/query-form.js';
+import { Yaml } from '../components/yaml.js';
+import { timeText } from '../data/numbers.js';
+import { readablePath } from '../data/tail-filter.js';
 import { useJson } from '../data/use-polling.js';
 import { FirewallTuning } from './firewall-tuning.js';
 
-const CLOCK = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' });
+const PAGE_SIZE = 20;
+const FILTERS = ['id', 'search', 'result'];
+const RESULTS: readonly WafFinding['result'][] = ['blocked', 'detected', 'oversized', 'failed', 'skipped'];
 
 /** The matched rules and the exclusion to paste. The live tail shows them too. */
 export function Finding({ finding: { matches, problem, exclusion } }: { finding: WafFinding }): VNode {
@@ -21,8 +29,8 @@ export function Finding({ finding: { matches, problem, exclusion } }: { finding:
       {problem && <div>{problem}</div>}
       {exclusion && (
         <div>
-          <span class="muted">Exclusion: </span>
-          <code class="exclusion">{exclusion}</code>
+          <small>Exclusion</small>
+          <Yaml text={exclusion} isLine />
         </div>
       )}
     </div>
@@ -30,7 +38,7 @@ export function Finding({ finding: { matches, problem, exclusion } }: { finding:
 }
 
 const COLUMNS: readonly Column<WafEvent>[] = [
-  { title: 'Time', cell: ({ atMs }) => <span class="muted">{CLOCK.format(atMs)}</span> },
+  { title: 'Time', cell: ({ atMs }) => <span class="muted">{timeText(atMs)}</span> },
   {
     title: 'Result',
     cell: ({ result }) => (
@@ -46,7 +54,7 @@ const COLUMNS: readonly Column<WafEvent>[] = [
       <>
         <span class="mono">
           {event.method} <span class="muted">{event.host}</span>
-          {event.path}
+          {readablePath(event.path)}
         </span>
         <Finding finding={event} />
         <span class="muted">
@@ -59,39 +67,74 @@ const COLUMNS: readonly Column<WafEvent>[] = [
   {
     title: 'Route',
     style: 'text',
-    cell: ({ route }) => <a href={`#/routes/${route}`}>{partsOf(route).name}</a>,
+    cell: ({ route }) => (route ? <ObjectName id={route} /> : '–'),
   },
-  { title: 'Policy', style: 'text', cell: ({ policy }) => policy },
+  { title: 'Policy', style: 'text', cell: ({ policy }) => <Wrapping text={policy} /> },
 ];
 
-export function FirewallView({ query }: { query: URLSearchParams }): VNode {
-  const id = query.get('id') ?? '';
-  const { data, error } = useJson<readonly WafEvent[]>(`waf?id=${encodeURIComponent(id)}`, 2_000);
+export function FirewallView({
+  query,
+  hasFirewall,
+}: {
+  query: URLSearchParams;
+  hasFirewall: boolean;
+}): VNode {
+  const parameters = new URLSearchParams([...query].filter(([name]) => FILTERS.includes(name))).toString();
+  const { data, error } = useJson<readonly WafEvent[]>(`waf?${parameters}`, 2_000);
+  const pause = usePause(data, parameters);
+  const findings = pause.value;
+  const page = pageOf(findings ?? [], query, PAGE_SIZE);
+  const none = hasFirewall
+    ? 'No findings.'
+    : 'No firewall is configured. Set waf in a TricksterTrafficPolicy to turn it on.';
   return (
     <>
-      <h1>Firewall</h1>
-      <form class="fields" onSubmit={submitToQuery}>
+      <div class="title">
+        <h1>Firewall</h1>
+        <PauseButton pause={pause} />
+      </div>
+      <QueryForm query={query}>
         <label class="grow">
           ID
-          <input name="id" placeholder="The ID that the client saw, or its X-Request-ID" defaultValue={id} />
+          <input name="id" placeholder="The ID that the client saw, or its X-Request-ID" />
+        </label>
+        <label class="grow">
+          Search
+          <input name="search" placeholder="Rule, field, host, path, client, route or policy" />
+        </label>
+        <label>
+          Result
+          <select name="result">
+            <option value="">all</option>
+            {RESULTS.map((result) => (
+              <option key={result}>{result}</option>
+            ))}
+          </select>
         </label>
         <button class="primary">Find</button>
-      </form>
+      </QueryForm>
       <Failure error={error} />
-      {data && <FirewallTuning />}
-      {data && (
-        <Card title={countText(data.length, 'finding')} hint="newest first; values are never shown">
+      <FirewallTuning query={query} />
+      <PauseNotice pause={pause} />
+      {findings && (
+        <section class="card findings" aria-label="Findings">
+          <p class="muted">
+            Each replica keeps its last {MAX_KEPT_FINDINGS.toLocaleString('en')} findings, and the newest{' '}
+            {MAX_LISTED_FINDINGS} that match are listed. Older ones are in the log. Values are never shown.
+          </p>
           <Table
             columns={COLUMNS}
-            rows={data}
+            rows={page.rows}
             keyOf={(event) => event.id}
-            empty={
-              id
-                ? 'No recent finding has this ID. Older ones are in the log.'
-                : 'No rule has matched a request. Set waf in a TricksterTrafficPolicy to turn the firewall on.'
-            }
+            empty={parameters === '' ? none : 'No recent finding matches.'}
           />
-        </Card>
+          {findings.length > 0 && (
+            <Pages page={page}>
+              {findings.length >= MAX_LISTED_FINDINGS && 'The newest '}
+              {countText(findings.length, 'finding')}.
+            </Pages>
+          )}
+        </section>
       )}
     </>
   );

@@ -1,7 +1,7 @@
 import type { VNode } from 'preact';
 import { useMemo } from 'preact/hooks';
 
-import { latencyText, percentText, sizeText } from '../../src/operations/management/api/format.js';
+import { ageText, latencyText, percentText, sizeText } from '../../src/operations/management/api/format.js';
 import type { Overview } from '../../src/operations/management/api/overview.js';
 import { combineTotals, NO_TRAFFIC, plus, SAMPLE_MS } from '../../src/operations/management/api/traffic.js';
 import type { TrafficSample, TrafficTotals } from '../../src/operations/management/api/traffic.js';
@@ -16,6 +16,7 @@ import {
   rateText,
   ratio,
   revalidationRatio,
+  timeText,
 } from '../data/numbers.js';
 import type { Theme } from '../data/theme.js';
 
@@ -133,9 +134,10 @@ export function OverviewView({
   theme: Theme;
   query: URLSearchParams;
 }): VNode {
-  const { problems, problemCount, samples } = overview;
+  const { problems, problemCount, samples, replicas, atMs = Date.now() } = overview;
   const minutes = WINDOWS.find((each) => String(each) === query.get('minutes')) ?? 1;
-  const charts = useMemo(() => chartsOf(samples, minutes), [samples, minutes]);
+  const charts = useMemo(() => chartsOf(samples, minutes, atMs), [samples, minutes, atMs]);
+  const started = replicas.filter(({ startedAtMs = 0 }) => startedAtMs > atMs - minutes * 60_000);
   return (
     <>
       <div class="title">
@@ -159,7 +161,17 @@ export function OverviewView({
       ) : (
         <p class="notice ok">
           <b>No problems found.</b>{' '}
-          {samples.every(({ requests }) => requests === 0) && 'No requests in the last 15 minutes.'}
+          {samples.length > 0 &&
+            samples.every(({ requests }) => requests === 0) &&
+            `No requests in the last ${ageText((samples.length * SAMPLE_MS) / 1000)}.`}
+        </p>
+      )}
+      {started.length > 0 && (
+        <p class="muted">
+          {started
+            .map(({ name, startedAtMs = 0 }) => `${name} started at ${timeText(startedAtMs)}`)
+            .join(', ')}
+          . Counts restart with their replica.
         </p>
       )}
       {[charts.slice(0, TRAFFIC_CHARTS), charts.slice(TRAFFIC_CHARTS)].map((row, i) => (
@@ -173,21 +185,29 @@ export function OverviewView({
   );
 }
 
-function chartsOf(all: readonly TrafficSample[], minutes: number) {
-  const start = (all.at(-1)?.atMs ?? 0) - minutes * 60_000;
+function chartsOf(all: readonly TrafficSample[], minutes: number, nowMs: number) {
+  const start = nowMs - minutes * 60_000;
   const samples = all.filter(({ atMs }) => atMs >= start);
   const totals = samples.reduce<TrafficTotals>((sum, sample) => combineTotals(sample, sum, plus), NOTHING);
   const seconds = SAMPLE_MS / 1000;
   const times = samples.map(({ atMs }) => atMs / 1000);
   const hasPoints = all.some(({ cachedPoints, fetchedPoints }) => cachedPoints + fetchedPoints > 0);
-  return (hasPoints ? FIGURES.toSpliced(-2, 0, POINTS) : FIGURES).map(({ headline, series, ...figure }) => ({
-    ...figure,
-    value: headline(totals, samples.length * seconds),
-    times,
-    series: series.map(([label, color, read]) => ({
-      label,
-      color,
-      values: samples.map((sample) => read(sample, seconds)),
-    })),
-  }));
+  const spans = samples.map(() => seconds);
+  return (hasPoints ? FIGURES.toSpliced(-2, 0, POINTS) : FIGURES).map(({ headline, series, ...figure }) => {
+    const value = samples.length > 0 ? headline(totals, samples.length * seconds) : '–';
+    const reason = totals.requests > 0 ? 'no requests to a cached rule' : 'no requests';
+    return {
+      ...figure,
+      ...(value === '–' && { hint: samples.length > 0 ? reason : 'no data yet' }),
+      value,
+      times,
+      spans,
+      end: nowMs / 1000,
+      series: series.map(([label, color, read]) => ({
+        label,
+        color,
+        values: samples.map((sample) => read(sample, seconds)),
+      })),
+    };
+  });
 }

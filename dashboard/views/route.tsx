@@ -8,6 +8,7 @@ import { ProblemList } from '../components/problem-list.js';
 import { RuleFlow } from '../components/rule-flow.js';
 import { TrafficCharts, type TrafficProps } from '../components/traffic-charts.js';
 import { useJson } from '../data/use-polling.js';
+import { carriesRequests } from '../data/use-traffic.js';
 
 export function RouteView({
   id,
@@ -21,8 +22,10 @@ export function RouteView({
     rules.flatMap((rule) => rule.backends.map((each) => each.id)),
   );
   const problems = overview.problems.filter(({ subject }) => subject === id || backends.includes(subject));
-  // TCP, TLS and UDP routes carry no requests.
-  const hasRequests = attachments.length > 0 && !/^(TCP|TLS|UDP)Route/.test(id);
+  const isCached = attachments.some(({ rules }) =>
+    rules.some((rule) => rule.backends.some(({ cache }) => cache)),
+  );
+  const hasRequests = attachments.length > 0 && carriesRequests(id);
   return (
     <>
       <div class="title">
@@ -37,10 +40,10 @@ export function RouteView({
       </div>
       <Failure error={error} />
       {problems.length > 0 && <ProblemList problems={problems} total={problems.length} />}
-      {hasRequests && <TrafficCharts id={id} traffic={traffic} theme={theme} />}
       {attachments.map((attachment, i) => (
         <RuleFlow key={i} {...attachment} traffic={traffic?.byId} />
       ))}
+      {hasRequests && <TrafficCharts {...{ id, traffic, theme, isCached }} />}
     </>
   );
 }

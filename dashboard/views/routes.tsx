@@ -7,6 +7,7 @@ import type { RouteSummary } from '../../src/operations/management/api/routes.js
 import { type Listed, ObjectList, type Row, TRAFFIC_COLUMNS } from '../components/object-list.js';
 import { type Column, Failure, isRoute, Wrapping } from '../components/parts.js';
 import { hitRatio, numberText, orDash } from '../data/numbers.js';
+import { addressScore } from '../data/route-search.js';
 import { useJson } from '../data/use-polling.js';
 import type { TrafficById } from '../data/use-traffic.js';
 
@@ -91,6 +92,7 @@ export function RouteList({
           overview={overview}
           traffic={traffic}
           query={query}
+          scoreOf={addressScore}
         />
       )}
     </>

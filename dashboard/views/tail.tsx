@@ -1,10 +1,12 @@
 import type { VNode } from 'preact';
-import { useState } from 'preact/hooks';
 
-import { countText, latencyText, partsOf } from '../../src/operations/management/api/format.js';
-import { type Column, Failure, Table } from '../components/parts.js';
-import { submitToQuery } from '../data/location.js';
-import { type TailRow, useTail } from '../data/use-tail.js';
+import { latencyText, partsOf } from '../../src/operations/management/api/format.js';
+import { type Column, Failure, Table, Wrapping } from '../components/parts.js';
+import { PauseButton, PauseNotice, usePause } from '../components/pause.js';
+import { QueryForm } from '../components/query-form.js';
+import { matchesFilter, readablePath } from '../data/tail-filter.js';
+import type { TailRequest, TailRow } from '../data/tail-log.js';
+import { useTail } from '../data/use-tail.js';
 import { Finding } from './firewall.js';
 
 const CLOCK = new Intl.DateTimeFormat('en-GB', {
@@ -13,10 +15,11 @@ const CLOCK = new Intl.DateTimeFormat('en-GB', {
   second: '2-digit',
   fractionalSecondDigits: 3,
 });
+const MAX_SHOWN = 200;
 const FILTERS = [
   ['host', 'Host', 'shop.example.com'],
   ['route', 'Route', 'namespace/name'],
-  ['status', 'Status', '429,5xx'],
+  ['status', 'Status', '4xx,5xx'],
   ['path', 'Path', '/api/'],
   ['client', 'Client', 'IP or CIDR'],
   ['id', 'Request ID', 'X-Request-ID'],
@@ -35,7 +38,7 @@ const CACHE_RESULTS = Object.entries({
   'proxy-error': 'the backend failed',
 });
 
-const COLUMNS: readonly Column<TailRow>[] = [
+const COLUMNS: readonly Column<TailRequest>[] = [
   { title: 'Time', cell: ({ atMs }) => <span class="muted">{CLOCK.format(atMs)}</span> },
   {
     title: 'Status',
@@ -48,13 +51,16 @@ const COLUMNS: readonly Column<TailRow>[] = [
   {
     title: 'Request',
     style: 'wide',
-    cell: ({ method, host, path, cause, error, waf, wouldDeny, requestId }) => (
+    cell: ({ method, host, path, status, endpoint, cause, error, waf, wouldDeny, requestId }) => (
       <>
         <span class="mono">
           {method} <span class="muted">{host}</span>
-          {path}
+          {readablePath(path)}
         </span>
         {(cause ?? error) && <span class="problem">{[cause, error].filter(Boolean).join(': ')}</span>}
+        {status >= 500 && endpoint && !(cause ?? error) && (
+          <span class="problem">The backend itself sent this status. Check its logs.</span>
+        )}
         {requestId && <div class="muted mono">ID {requestId}</div>}
         {wouldDeny && <div class="muted">Would be denied by {wouldDeny.join(', ')}</div>}
         {waf && <Finding finding={waf} />}
@@ -63,7 +69,15 @@ const COLUMNS: readonly Column<TailRow>[] = [
   },
   {
     title: 'Route',
-    cell: ({ route }) => (route ? <a href={`#/routes/${route}`}>{partsOf(route).name}</a> : '–'),
+    style: 'text',
+    cell: ({ route }) =>
+      route ? (
+        <a href={`#/routes/${route}`}>
+          <Wrapping text={partsOf(route).name} />
+        </a>
+      ) : (
+        '–'
+      ),
   },
   { title: 'Rule', style: 'text', cell: ({ rule }) => rule ?? '–' },
   { title: 'Endpoint', cell: ({ endpoint }) => <span class="mono">{endpoint ?? '–'}</span> },
@@ -74,73 +88,79 @@ const COLUMNS: readonly Column<TailRow>[] = [
   },
   { title: 'Duration', style: 'number', cell: ({ durationMs }) => latencyText(durationMs) },
 ];
-const REPLICA: Column<TailRow> = { title: 'Replica', style: 'text', cell: ({ replica }) => replica };
+const REPLICA: Column<TailRequest> = { title: 'Replica', style: 'text', cell: ({ replica }) => replica };
 
 export function TailView({ query, hasReplicas }: { query: URLSearchParams; hasReplicas: boolean }): VNode {
-  const [isPaused, setPaused] = useState(false);
-  const parameters = new URLSearchParams(
-    [...query].filter(([name]) => FILTERS.some(([each]) => each === name)),
-  ).toString();
+  const filter = new URLSearchParams([...query].filter(([name]) => FILTERS.some(([each]) => each === name)));
+  const parameters = filter.toString();
+  const { rows, isConnected, error } = useTail(parameters);
+  const pause = usePause(rows);
+  const shown = pause.value
+    .filter((row) => 'gap' in row || row.parameters === parameters || matchesFilter(row, filter))
+    .slice(0, MAX_SHOWN);
   return (
     <>
       <div class="title">
         <h1>Live tail</h1>
-        <button
-          onClick={() => {
-            setPaused(!isPaused);
-          }}
-        >
-          {isPaused ? 'Resume' : 'Pause'}
-        </button>
+        <PauseButton pause={pause} />
       </div>
-      <form class="fields" onSubmit={submitToQuery}>
+      <QueryForm query={query}>
         {FILTERS.map(([name, label, example]) => (
           <label key={name} class="grow">
             {label}
-            <input name={name} placeholder={example} defaultValue={query.get(name) ?? ''} />
+            <input name={name} placeholder={example} />
           </label>
         ))}
         <button class="primary">Filter</button>
-      </form>
-      <Requests
-        key={parameters}
-        parameters={parameters}
-        isPaused={isPaused}
-        columns={hasReplicas ? [...COLUMNS, REPLICA] : COLUMNS}
-      />
+      </QueryForm>
+      <Failure error={error} />
+      <PauseNotice pause={pause} />
+      {error?.isTemporary !== false && (
+        <Requests
+          rows={shown}
+          isConnected={isConnected}
+          columns={hasReplicas ? [...COLUMNS, REPLICA] : COLUMNS}
+        />
+      )}
     </>
   );
 }
 
 interface RequestsProps {
-  readonly parameters: string;
-  readonly isPaused: boolean;
-  readonly columns: readonly Column<TailRow>[];
+  readonly rows: readonly TailRow[];
+  readonly isConnected: boolean;
+  readonly columns: readonly Column<TailRequest>[];
 }
 
-function Requests({ parameters, isPaused, columns }: RequestsProps): VNode {
-  const { rows, dropped, error } = useTail(parameters, !isPaused);
-  if (error?.status) return <Failure error={error} />;
+function Requests({ rows, isConnected, columns }: RequestsProps): VNode {
+  const requests = rows.filter((row) => 'status' in row);
   return (
     <div class="card tail">
       <p class="muted">
-        Newest first<span class="phone">, at most 20</span>. Query values and other headers than the ID are
-        never shown.
-        {dropped > 0 &&
-          ` ${countText(dropped, 'request')} skipped by the rate limit; a filter narrows the stream.`}
+        <span class={`badge ${isConnected ? 'ok' : 'warning'}`}>
+          {isConnected ? 'connected' : 'connecting'}
+        </span>{' '}
+        Newest first, at most <span class="phone">20</span>
+        <span class="laptop">{MAX_SHOWN}</span>. Query values and other headers than the ID are never shown.
       </p>
       <p class="muted">
-        {CACHE_RESULTS.filter(([name]) => rows.some(({ cache }) => cache === name)).map(([name, meaning]) => (
-          <small key={name}>
-            <code>{name}</code>: {meaning}.{' '}
-          </small>
-        ))}
+        {CACHE_RESULTS.filter(([name]) => requests.some(({ cache }) => cache === name)).map(
+          ([name, meaning]) => (
+            <small key={name}>
+              <code>{name}</code>: {meaning}.{' '}
+            </small>
+          ),
+        )}
       </p>
-      <Table
-        columns={columns}
+      <Table<TailRow>
+        columns={columns.map(({ cell, ...column }) => ({
+          ...column,
+          cell: (row) => 'status' in row && cell(row),
+        }))}
         rows={rows}
         keyOf={({ sequence }) => sequence}
-        empty={isPaused ? 'Paused.' : 'Waiting for requests…'}
+        noteOf={(row) => ('gap' in row ? row.gap : undefined)}
+        empty={isConnected ? 'Waiting for requests…' : 'Not connected yet.'}
       />
     </div>
   );

@@ -4,6 +4,8 @@ import { createServer, request } from 'node:http';
 
 import type { Page } from 'playwright-core';
 
+import type { TrafficReport } from '../../src/operations/management/api/traffic.js';
+import { MAX_ROUTES } from '../../src/shared/telemetry/traffic-counters.js';
 import { serveMerged } from '../../src/tools/cli/plugin/merged-server.js';
 import { freePort } from '../../test/support/free-port.js';
 import * as k8s from '../../test/support/manifests.js';
@@ -38,7 +40,7 @@ export async function checkEmptyViews({ page, gateway, check, open, screenshot }
     routes: 'No routes yet',
     policies: 'No policies yet',
     cache: 'The memory tier is empty',
-    firewall: 'No rule has matched',
+    firewall: 'No firewall is configured',
     detections: 'No control is in detect mode',
     certificates: 'No listener terminates TLS',
     explain: 'No request is sent',
@@ -67,6 +69,8 @@ export async function checkFirewall({ page, gateway, check, open, screenshot }: 
         k8s.manifest('TricksterTrafficPolicy', 'default/firewall', spec),
       ]),
     );
+    await open('firewall');
+    await shows(page, '.findings', 'No findings.');
     const path = "/search?q=canary'+or+'1'='1";
     let id = '';
     await until(
@@ -78,7 +82,6 @@ export async function checkFirewall({ page, gateway, check, open, screenshot }: 
       300,
       30_000,
     );
-    await open('firewall');
     await page.getByLabel('ID', { exact: true }).fill(id);
     await page.keyboard.press('Enter');
     await shows(page, 'tbody tr', id, 'blocked', '942100', 'ARGS:q', 'rules: [942100], arguments: [q]');
@@ -222,8 +225,9 @@ async function checkForms({ page, gateway, check, open, screenshot }: Session): 
     assert.deepEqual(times.filter(isNewer), []);
     await page.getByLabel('Status').fill('5xx');
     await page.keyboard.press('Enter');
-    await shows(page, 'tbody tr:first-child', '503', '/reviews');
-    assert.equal(await page.locator('tbody tr', { hasNotText: '503' }).count(), 0);
+    await shows(page, 'tbody', 'The filter changed');
+    await shows(page, 'tbody tr', '503', '/reviews');
+    assert.equal(await page.locator('td[data-title=Status]', { hasNotText: '503' }).count(), 0);
   });
   await check('markup in a request path stays text', async () => {
     const path = '/cached/<b>bold</b><img/src=x>';
@@ -264,9 +268,7 @@ async function checkKeyboardAndThemes({ page, check, open, screenshot }: Session
   await check('a phone screen needs no horizontal scrolling, and shows a short tail', async () => {
     const size = page.viewportSize() ?? { width: 0, height: 0 };
     await page.setViewportSize({ width: 390, height: 800 });
-    await page.waitForFunction('document.documentElement.scrollWidth <= 390').catch(async () => {
-      assert.equal(await page.evaluate('document.documentElement.scrollWidth'), 390);
-    });
+    await until(async () => (await page.evaluate('document.documentElement.scrollWidth')) === 390, 100);
     await screenshot('overview-phone');
     await open('tail');
     await page.locator('tbody tr').nth(20).waitFor({ state: 'attached' });
@@ -354,5 +356,22 @@ export async function checkLargeConfiguration({
     await shows(page, '[role=status]', '1 route.');
     await page.getByRole('link', { name: 'default/team-4321' }).click();
     await shows(page, '.flow', 'team-4321.localhost', 'default/web:80');
+  });
+  await check('a route beyond the limit of counted routes does not appear as idle', async () => {
+    const routes = Array.from({ length: MAX_ROUTES - 4_990 }, (_, i) =>
+      httpRoute(`unit-${i}`, `unit-${i}.localhost`, [rule('all', '/', ['web'])]),
+    );
+    gateway.writeObjects('more.yaml', k8s.jsonOf(routes));
+    let id: string | undefined;
+    const isBeyond = async (): Promise<boolean> => {
+      const response = await fetch(new URL('../traffic', gateway.dashboardUrl));
+      [id] = ((await response.json()) as TrafficReport).uncountedRoutes ?? [];
+      return id !== undefined;
+    };
+    await until(isBeyond, 1_000, 120_000);
+    await open(`routes?search=${id?.split('/')[2] ?? ''}.localhost`);
+    await shows(page, 'tbody tr', 'not counted');
+    await page.locator('tbody a').first().click();
+    await shows(page, 'main', 'Its requests are not counted');
   });
 }

@@ -4,15 +4,12 @@ import assert from 'node:assert/strict';
 import * as k8s from '../../test/support/manifests.js';
 import { httpRoute, rule } from '../demo/shop-objects.js';
 import { type Session, shows } from './checks.js';
+import { OVERFLOW } from './crawl.js';
+import { checkScrollPositions } from './kept-state.js';
 
 const NAME = 'customer-notification-preferences-service';
 const SECRET = 'never-shown-value';
 const BROKEN = 12;
-
-/** Describes what reaches past the screen or scrolls sideways. */
-const OVERFLOW = `[document.documentElement, ...document.querySelectorAll('.scroll, nav')]
-  .filter((element) => element.scrollWidth > element.clientWidth + 1)
-  .map((element) => element.tagName + ' ' + element.scrollWidth)`;
 
 function objects(): readonly object[] {
   const metadata = (name: string): object => ({ name, namespace: 'payments' });
@@ -39,7 +36,8 @@ function objects(): readonly object[] {
   ];
 }
 
-export async function checkLongNames({ page, gateway, check, open, screenshot }: Session): Promise<void> {
+export async function checkLongNames(session: Session): Promise<void> {
+  const { page, gateway, check, open, screenshot } = session;
   gateway.writeObjects('many.yaml', k8s.yamlOf(objects()));
   await check('problems with one cause share a row, and link to their objects', async () => {
     await open('');
@@ -77,7 +75,7 @@ export async function checkLongNames({ page, gateway, check, open, screenshot }:
     ['certificates', 'certificates', 'default/localhost'],
   ] as const;
   const size = page.viewportSize() ?? { width: 0, height: 0 };
-  for (const width of [1360, 390]) {
+  for (const width of [1280, 390]) {
     await check(`with long names, every view fits into ${width} px`, async () => {
       await page.setViewportSize({ width, height: width === 390 ? 1500 : size.height });
       for (const [name, view, text] of views) {
@@ -89,6 +87,7 @@ export async function checkLongNames({ page, gateway, check, open, screenshot }:
     });
   }
   await page.setViewportSize(size);
+  await checkScrollPositions(session);
   await check('removed routes and their problems disappear', async () => {
     gateway.writeObjects('many.yaml', '# No objects\n');
     await open('routes');

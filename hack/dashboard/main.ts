@@ -18,18 +18,33 @@ import {
   checkViews,
   type Session,
 } from './checks.js';
+import { checkEveryLink } from './crawl.js';
 import { checkExplain } from './explain.js';
+import {
+  checkFindings,
+  checkSearches,
+  checkTailInput,
+  furtherObjects,
+  TENANTS,
+  withObjects,
+} from './finding.js';
+import { checkOutages, checkStoppingReplica } from './freshness.js';
+import { checkKeptAdvice, checkTailRows } from './kept-state.js';
 import { checkLongNames } from './long-names.js';
 
 const HAS_SCREENSHOTS = process.env['SCREENSHOTS'] === '1';
 const TOKEN = 'dashboard-test-token';
 
 const list = new Checklist();
-const [empty, busy] = [new DemoGateway(), new DemoGateway()];
+const [empty, busy, second] = [new DemoGateway(), new DemoGateway(), new DemoGateway()];
 const browser = await chromium.launch({ executablePath: process.env['CHROMIUM'] ?? '/usr/bin/chromium' });
 let stopTraffic = (): void => undefined;
 try {
-  const page = await browser.newPage({ viewport: { width: 1360, height: 820 }, colorScheme: 'light' });
+  const page = await browser.newPage({
+    viewport: { width: 1360, height: 820 },
+    colorScheme: 'light',
+    permissions: ['clipboard-read', 'clipboard-write'],
+  });
   page.setDefaultTimeout(30_000);
   const faults: string[] = [];
   page.on('pageerror', ({ message }) => faults.push(message));
@@ -42,39 +57,80 @@ try {
   const sessionOf = (gateway: DemoGateway): Session => ({
     page,
     gateway,
-    check: (name, run) => list.check(name, run),
+    check: (name, run) =>
+      list.check(name, () =>
+        run().catch(async (error: unknown) => {
+          await page.screenshot({ path: `build/dashboard/failed-${name.replaceAll(/\W+/g, '-')}.png` });
+          throw error;
+        }),
+      ),
     open: (view) => page.goto(`${gateway.dashboardUrl}#/${view}`),
     screenshot: async (name) =>
       HAS_SCREENSHOTS &&
       page.screenshot({ path: `build/dashboard/${name}.png`, fullPage: !/^(tail|long-)/.test(name) }),
   });
 
-  await Promise.all([empty.useFreePorts(), busy.useFreePorts()]);
+  await Promise.all([empty, busy, second].map((gateway) => gateway.useFreePorts()));
   await busy.addShop();
-  empty.writeObjects('nothing.yaml', '');
   const mgmt = { listen_port: busy.ports.management, token_file: busy.directory.write('token', TOKEN) };
-  await Promise.all([empty.start(), busy.start({ mgmt })]);
+  await busy.start({ mgmt });
   stopTraffic = startTraffic(busy.ports.http);
   // The charts show one minute.
-  const chartsAreFull = HAS_SCREENSHOTS && setTimeout(70_000);
+  const chartsAreFull = HAS_SCREENSHOTS && setTimeout(70_000, undefined, { ref: false });
 
-  await checkEmptyViews(sessionOf(empty));
-  await checkLongNames(sessionOf(busy));
-  await chartsAreFull;
-  await checkViews(sessionOf(busy));
-  await checkMergedReplicas(sessionOf(busy));
-  await checkRemoteAccess(sessionOf(busy), TOKEN);
-  stopTraffic();
-  await checkExplain(sessionOf(busy));
-  await checkDetections(sessionOf(busy));
-  await checkFirewall(sessionOf(busy));
-  await checkFirewallTuning(sessionOf(busy));
-  await checkLargeConfiguration(sessionOf(busy));
+  const session = sessionOf(busy);
+  const groups: Readonly<Record<string, () => Promise<void>>> = {
+    empty: async () => {
+      empty.writeObjects('nothing.yaml', '');
+      await empty.start();
+      await checkEmptyViews(sessionOf(empty));
+    },
+    lists: () => checkLongNames(session),
+    views: async () => {
+      await chartsAreFull;
+      await checkViews(session);
+      await checkKeptAdvice(session);
+      await checkMergedReplicas(session);
+      await checkRemoteAccess(session, TOKEN);
+    },
+    firewall: async () => {
+      await checkDetections(session);
+      await checkFirewall(session);
+      await checkFirewallTuning(session);
+    },
+    links: () =>
+      withObjects(busy, furtherObjects(), async () => {
+        await checkSearches(session);
+        await checkFindings(session);
+        await checkEveryLink(session);
+        await checkTailInput(session);
+      }),
+    outages: async () => {
+      await withObjects(busy, [TENANTS], () => checkTailRows(session));
+      await checkOutages(session);
+      await second.addShop();
+      await second.start();
+      await checkStoppingReplica(session, second);
+    },
+    explain: () => {
+      stopTraffic();
+      return checkExplain(session);
+    },
+    large: () => {
+      stopTraffic();
+      return checkLargeConfiguration(session);
+    },
+  };
+  for (const name of process.env['CHECKS']?.split(',') ?? Object.keys(groups)) {
+    const group = groups[name];
+    assert.ok(group, `CHECKS takes ${Object.keys(groups).join(', ')}`);
+    await group();
+  }
   await list.check('no view throws, violates the CSP or loads from another host', () => {
     assert.deepEqual(faults, []);
   });
 } finally {
   stopTraffic();
-  await Promise.all([browser.close(), empty.stop(), busy.stop()]);
+  await Promise.all([browser.close(), empty.stop(), busy.stop(), second.stop()]);
 }
 list.finish();

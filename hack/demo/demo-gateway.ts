@@ -20,6 +20,7 @@ export class DemoGateway {
   readonly directory = new TemporaryDirectory();
   #process: GatewayProcess | undefined;
   #origin: Server | undefined;
+  #words: readonly string[] = [];
 
   get dashboardUrl(): string {
     return `http://127.0.0.1:${this.ports.management}/trickster/dashboard/`;
@@ -53,15 +54,30 @@ export class DemoGateway {
       'config.yaml',
       stringify(Object.assign({}, sample, { logging: { log_level: 'error' } }, options)),
     );
-    this.#process = new GatewayProcess(['run', '--config', config, ...input], {
+    this.#words = ['run', '--config', config, ...input];
+    await this.restart();
+  }
+
+  /** Starts the process again after {@link kill}. */
+  async restart(): Promise<void> {
+    this.#process = new GatewayProcess(this.#words, {
       env: { POD_NAME: 'demo' },
       printsErrors: true,
     });
     await this.#process.ready(this.ports.management);
   }
 
-  async stop(): Promise<void> {
+  signal(name: NodeJS.Signals): void {
+    if (this.#process?.isRunning) process.kill(this.#process.pid, name);
+  }
+
+  /** Ends the process, and keeps its files and backends. */
+  async kill(): Promise<void> {
     await this.#process?.stop();
+  }
+
+  async stop(): Promise<void> {
+    await this.kill();
     this.#origin?.closeAllConnections();
     this.#origin?.close();
     this.directory.remove();

@@ -92,7 +92,8 @@ function stagePackage(bundled: readonly string[]): void {
   for (const file of ['package.json', 'package-lock.json', '.npmrc', 'LICENSE', 'dist'])
     cpSync(file, `${STAGED_PACKAGE}/${file}`, { recursive: true });
   npm('pkg', 'delete', 'devDependencies');
-  for (const name of bundled) npm('pkg', 'set', `dependencies.${name}=${devDependencies[name] ?? ''}`);
+  for (const name of bundled.filter((each) => each in devDependencies))
+    npm('pkg', 'set', `dependencies.${name}=${devDependencies[name] ?? ''}`);
   npm('install', '--package-lock-only', '--ignore-scripts', '--prefer-offline');
 }
 

@@ -95,6 +95,7 @@ export async function openManagementPort(
       ...managementHandlers({
         statuses: state.statuses,
         configuration: () => state.outcome()?.configuration,
+        ingresses: () => state.outcome()?.cluster.Ingress.values() ?? [],
         problems: () => diagnostics.problems().flatMap(problemText),
         explain: (request) => diagnostics.explain(request),
       }),
@@ -111,10 +112,16 @@ export async function openManagementPort(
             },
           ],
           revision: `${startedAtMs}.${state.outcome()?.result?.revision ?? 0}`,
+          atMs: clock.now(),
+          hasFirewall:
+            state.outcome()?.configuration.accessControls.some(({ type }) => type === 'waf') ?? false,
         }),
         problems: () => diagnostics.problems(),
         samples: (sinceMs) => history.since(sinceMs),
-        traffic: () => trafficReport(engine, engine.queues.states(), clock.now()),
+        traffic: () => ({
+          ...trafficReport(engine, engine.queues.states(), clock.now()),
+          series: `${name} ${startedAtMs}`,
+        }),
         routes: () => diagnostics.routes(),
         route: (id) => diagnostics.route(id),
         objects: () => diagnostics.objects(),
@@ -184,13 +191,12 @@ function cacheHandlerOf(container: Container): ReturnType<typeof cacheHandler> {
   const engine = container.get(TOKENS.Engine);
   return cacheHandler({
     inspect: (url) => engine.inspect(url),
-    report: async (request) =>
-      cacheReport(
-        await engine.survey(request),
-        await engine.misses(),
-        engine.caches(),
-        await engine.queries(),
-      ),
+    report: async (request) => {
+      const survey = await engine.survey(request);
+      const { savedRequests: requests, savedBytes: bytes } = trafficTotals(engine);
+      const report = cacheReport(survey, await engine.misses(), engine.caches(), await engine.queries());
+      return { ...report, saved: { requests, bytes } };
+    },
   });
 }
 

@@ -14,6 +14,9 @@ import { type RouteTraffic, SampleStore } from './sample-store.js';
 /** The busiest routes get advice. */
 const MAX_ADVISED_ROUTES = 100;
 
+/** About a minute: a timer may end a little early by the wall clock. */
+const LONG_ENOUGH_MS = 59_000;
+
 type Advise = (traffic: RouteTraffic) => Promise<RouteAdvice>;
 
 export interface AdvisorSettings {
@@ -73,11 +76,13 @@ export class Advisor implements AdviceSource {
     const { replica, cacheBytes, routeOf, served } = this.#settings;
     const current = { store: new SampleStore(routeOf), assets: new AssetStore(), sampling, isOver: false };
     this.#current = current;
-    this.#state = { ...this.#state, observingUntilMs: startedAtMs + durationMs };
+    const kept = this.#state;
+    this.#state = { ...kept, observingUntilMs: startedAtMs + durationMs };
     this.#bus.publish(SAMPLING, sampling);
     // An observation that is cut short still gives advice.
     await setTimeout(durationMs, undefined, { signal, ref: false }).catch(() => undefined);
     const observedMs = Date.now() - startedAtMs;
+    const isCutShort = signal.aborted;
     current.isOver = true;
     this.#bus.publish(SAMPLING, undefined);
     // Without the last batch of a stuck worker the advice is still good.
@@ -97,16 +102,29 @@ export class Advisor implements AdviceSource {
         replica,
         startedAtMs,
         observedMs,
+        ...(routePrefixes && { isForOneRoute: true as const }),
         cacheBytes: cacheBytes(),
         ...(await adviseRoutes(current.store, advise)),
       };
-      this.#state = { advice };
+      this.#state =
+        kept.advice && !replaces(advice, kept.advice, !isCutShort)
+          ? { advice: kept.advice, latest: advice }
+          : { advice };
       return advice;
     } catch (error) {
-      this.#state = {};
+      this.#state = kept;
       throw error;
     }
   }
+}
+
+/** Every viewer sees the kept advice, so only an observation that says as much replaces it. */
+function replaces(advice: Advice, kept: Advice, isComplete: boolean): boolean {
+  const isConclusive = ({ routes }: Advice): boolean =>
+    routes.some(({ verdict }) => verdict !== 'too-little-traffic');
+  if (!isConclusive(kept)) return true;
+  if (!isConclusive(advice) || (advice.isForOneRoute && !kept.isForOneRoute)) return false;
+  return advice.observedMs >= kept.observedMs || (isComplete && advice.observedMs >= LONG_ENOUGH_MS);
 }
 
 /** Yields to the event loop between simulations, so that probes and changes are not held up. */

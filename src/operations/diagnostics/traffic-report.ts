@@ -53,8 +53,10 @@ export function trafficReport(
   atMs: number,
 ): TrafficReport {
   const uncounted = new Set([...source.uncounted('routes')].map(routeId));
+  const backends = new Set([...source.uncounted('backends')].map(backendId));
   return {
     atMs,
+    ...(backends.size > 0 && { uncountedBackends: [...backends] }),
     ...(uncounted.size > 0 && { uncountedRoutes: [...uncounted] }),
     routes: trafficOf(source, 'routes', routeId),
     backends: trafficOf(source, 'backends', backendId),

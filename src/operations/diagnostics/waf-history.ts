@@ -3,11 +3,10 @@ import type { MessageBus } from '../../engine/base/threads/message-bus.js';
 import type { WafEvent } from '../../shared/ir/waf-finding.js';
 import type { Metrics } from '../../shared/telemetry/metrics.js';
 import type { Problem } from '../management/api/overview.js';
+import { MAX_KEPT_FINDINGS, MAX_LISTED_FINDINGS, selectFindings } from '../management/api/waf/findings.js';
 import { compactJson, type Handler } from '../management/management-server.js';
 import { routeId } from './object-ids.js';
 
-const MAX_EVENTS = 1_000;
-const MAX_LISTED = 200;
 /** Namespaces choose the IDs of their rules. Further combinations are counted as the rule `other`. */
 const MAX_MATCH_SERIES = 2_000;
 
@@ -27,11 +26,8 @@ export class WafHistory {
   }
 
   /** `GET /trickster/waf?id=…`: the latest findings, newest first. */
-  readonly handler: Handler = ({ searchParams }) => {
-    const wanted = searchParams.get('id')?.trim() ?? '';
-    const events = this.#events.filter(({ id, requestId }) => [id, requestId, ''].includes(wanted));
-    return compactJson(events.slice(-MAX_LISTED).reverse());
-  };
+  readonly handler: Handler = ({ searchParams }) =>
+    compactJson(selectFindings(this.#events, searchParams).slice(-MAX_LISTED_FINDINGS).reverse());
 
   problems(): readonly Problem[] {
     const byPolicy = new Map([...this.#problems.values()].flatMap((problems) => [...problems]));
@@ -59,7 +55,7 @@ export class WafHistory {
       this.#metrics.increment('wafRuleMatches', labels, count);
     }
     const added = events.map((event) => ({ ...event, route: routeId(event.route) }));
-    if (added.length > 0) this.#events = [...this.#events, ...added].slice(-MAX_EVENTS);
+    if (added.length > 0) this.#events = [...this.#events, ...added].slice(-MAX_KEPT_FINDINGS);
     this.#problems.set(thread, problems);
   }
 }

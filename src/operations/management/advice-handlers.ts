@@ -21,7 +21,7 @@ const MAX_DURATION_MS = 24 * 60 * 60 * 1000;
 /** Keeps proxies from closing the quiet connection. JSON allows leading whitespace. */
 const HEARTBEAT_MS = 15_000;
 
-/** `/trickster/advise?for=…&route=…` observes traffic and then responds with advice. `/trickster/advice` has the last one. */
+/** `/trickster/advise?for=…&route=…` observes traffic and then responds with advice. `/trickster/advice` has the kept advice. */
 export function adviceHandlers(source: AdviceSource): Record<string, Handler> {
   return {
     '/trickster/advice': () => compactJson(source.state),

@@ -1,16 +1,50 @@
 import { X509Certificate } from 'node:crypto';
 
+import { routeObjectOf } from '../../shared/formats/object-keys.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import { ACME_KEY_PREFIX, type Certificate } from '../../shared/ir/tls.js';
 import { timestamp } from '../../shared/util/text/format-text.js';
 import type { InventoryEntry } from './api/certificates.js';
 
+export interface TlsIngress {
+  readonly metadata: { readonly namespace?: string; readonly name: string };
+  readonly spec: { readonly tls?: readonly { readonly secretName?: string }[] };
+}
+
 /** All certificates that are served, those first that expire first. */
-export function certificateInventory(configuration: ProxyConfiguration): readonly InventoryEntry[] {
+export function certificateInventory(
+  configuration: ProxyConfiguration,
+  ingresses: Iterable<TlsIngress> = [],
+): readonly InventoryEntry[] {
   const users = usersOf(configuration);
+  const bySecret = ingressesBySecret(configuration, [...ingresses]);
   return configuration.certificates
     .flatMap((certificate) => describe(certificate, users.get(certificate.key) ?? new Set()))
+    .map((entry) => {
+      const ids = bySecret.get(entry.secret);
+      return ids ? { ...entry, ingresses: [...ids].sort() } : entry;
+    })
     .sort((a, b) => (a.validTo < b.validTo ? -1 : 1));
+}
+
+function ingressesBySecret(
+  { routes }: ProxyConfiguration,
+  ingresses: readonly TlsIngress[],
+): ReadonlyMap<string, ReadonlySet<string>> {
+  const found = new Map<string, Set<string>>();
+  if (ingresses.length === 0) return found;
+  const objects = routes.map(({ key }) => routeObjectOf(key));
+  const served = new Set(objects.map(({ kind, namespace, name }) => `${kind}/${namespace}/${name}`));
+  for (const { metadata, spec } of ingresses) {
+    const { namespace = '', name } = metadata;
+    const id = `Ingress/${namespace}/${name}`;
+    if (!served.has(id)) continue;
+    for (const { secretName = '' } of spec.tls ?? []) {
+      const secret = `${namespace}/${secretName}`;
+      found.set(secret, (found.get(secret) ?? new Set<string>()).add(id));
+    }
+  }
+  return found;
 }
 
 function describe({ key, chain }: Certificate, users: ReadonlySet<string>): readonly InventoryEntry[] {

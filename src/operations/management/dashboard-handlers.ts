@@ -4,7 +4,7 @@ import type { TrafficReport, TrafficSample } from './api/traffic.js';
 import { compactJson, type Handler } from './management-server.js';
 
 export interface DashboardView {
-  identity(): Pick<Overview, 'scope' | 'replicas' | 'revision'>;
+  identity(): Pick<Overview, 'scope' | 'replicas' | 'revision' | 'atMs' | 'hasFirewall'>;
   problems(): readonly Problem[];
   samples(sinceMs: number): readonly TrafficSample[];
   traffic(): TrafficReport;
@@ -30,6 +30,9 @@ export function dashboardHandlers(view: DashboardView): Record<string, Handler> 
     },
     '/trickster/traffic': () => compactJson(view.traffic()),
     '/trickster/routes': ({ searchParams }) => {
+      // An empty list would say that there are no routes.
+      if (view.identity().replicas.some(({ isStarting }) => isStarting))
+        return { status: 503, body: 'not programmed\n' };
       if (searchParams.get('view') === 'objects') return compactJson(view.objects());
       const id = searchParams.get('id');
       const found = id === null ? view.routes() : view.route(id);

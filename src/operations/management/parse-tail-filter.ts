@@ -1,6 +1,7 @@
 import { isNetwork } from '../../shared/formats/network/network-list.js';
 import type { TailFilter } from '../../shared/ir/tail.js';
 import { parseDuration } from '../../shared/util/text/duration.js';
+import { tailHost, tailStatuses } from './api/tail.js';
 
 export interface TailFilterContext {
   /** For {@link TailFilter.routePrefixes}. Undefined if the text names no route. */
@@ -18,9 +19,12 @@ type Parser = (values: readonly [string, ...string[]], context: TailFilterContex
 
 const PARSERS: Readonly<Record<string, Parser>> = {
   host: ([text]) => {
-    const host = URL.parse(`http://${text}`)?.hostname;
+    const host = tailHost(text);
     return host === undefined
-      ? { problem: 'The host filter must be a hostname, such as shop.example.com.' }
+      ? {
+          problem:
+            'The host filter must be a hostname, such as shop.example.com, without a path or wildcard.',
+        }
       : { host };
   },
   route: ([text], context) => {
@@ -33,12 +37,10 @@ const PARSERS: Readonly<Record<string, Parser>> = {
         };
   },
   status: (values) => {
-    const words = values.flatMap((text) => text.split(',')).map((word) => word.trim().toLowerCase());
-    if (!words.every((word) => /^[1-5](?:\d\d|xx)$/.test(word)))
-      return { problem: 'The status filter must be status codes or classes, such as 404 or 429,5xx.' };
-    return {
-      statuses: words.map((word) => [Number(word.replace('xx', '00')), Number(word.replace('xx', '99'))]),
-    };
+    const statuses = tailStatuses(values.join(','));
+    return statuses
+      ? { statuses }
+      : { problem: 'The status filter must be status codes or classes, such as 404 or 429,5xx.' };
   },
   path: ([text], context) => {
     const path = /^\/[^?]*$/.test(text) ? context.normalisedPath(text) : undefined;

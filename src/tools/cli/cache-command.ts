@@ -1,13 +1,13 @@
-import type { AddressReport, StoredAddress, StoredVariant } from '../../shared/ir/cache-survey.js';
+import type { AddressReport, StoredAddress } from '../../shared/ir/cache-survey.js';
 import {
   type CacheReport,
   rangeQueriesOf,
   type SeriesReport,
   type TierReport,
 } from '../../operations/management/api/cache.js';
+import { addressLines } from '../../operations/management/api/cache-address.js';
 import { ageText, countText, labelOf, sizeText } from '../../operations/management/api/format.js';
 import type { Explanation } from '../../operations/management/api/routes.js';
-import { describeRefusal } from '../../control-plane/status/storing-refusals.js';
 import { usageError } from '../../shared/util/errors.js';
 import { type ManagementAccess, queryManagement } from './query-management.js';
 import { printable, table } from './terminal-text.js';
@@ -47,7 +47,7 @@ export function describeSurvey(report: CacheReport, nowMs: number): string {
   ];
   return [
     `In memory: ${countText(total.objects, 'object')}, ${sizeText(total.bytes)}, ${countText(total.hits, 'use')}\n`,
-    table(['objects', 'size', 'limit', 'evictions', 'read hits', 'errors', 'tier'], tiers.map(tierRow)),
+    table(['objects', 'allocated', 'limit', 'evictions', 'read hits', 'errors', 'tier'], tiers.map(tierRow)),
     table(
       ['hit ratio', 'revalidated', 'requests', 'route'],
       routes.map(({ route, requests, hits, revalidations }) => [
@@ -122,84 +122,6 @@ function tierRow(tier: TierReport): string[] {
   ];
 }
 
-/** With `Vary: User-Agent` there is one for each browser. */
-const MAX_VARIANTS = 10;
-
-export function describeAddress(
-  { stored, series, below, last }: AddressReport,
-  explanation: Explanation,
-  nowMs: number,
-): string {
-  const lines = stored.slice(0, MAX_VARIANTS).map(describeVariant);
-  if (stored.length > MAX_VARIANTS)
-    lines.push(`and ${countText(stored.length - MAX_VARIANTS, 'more variant')}`);
-  const queries = (explanation.answers ?? []).flatMap(({ backends = [] }) =>
-    backends.flatMap(({ query }) => query ?? []),
-  );
-  lines.push(...[...new Set(queries)].map((query) => `Time series query: ${query}`));
-  if (series)
-    lines.push(
-      `Cached for all queries to this path: ${sizeText(series.bytes)} in ${countText(series.objects, 'block')}`,
-    );
-  const isUncached = stored.length === 0 && !series;
-  if (isUncached)
-    lines.push(
-      below ? `Not in memory. The next request checks the second tier (${below.join(', ')}).` : 'Not cached.',
-    );
-  if (last) lines.push(...describeLastMiss(last, nowMs));
-  if (isUncached) lines.push(...reasonsOf(explanation, last !== undefined));
-  return `${lines.map(printable).join('\n')}\n`;
-}
-
-function describeLastMiss(
-  { said, atMs }: NonNullable<AddressReport['last']>,
-  nowMs: number,
-): readonly string[] {
-  const [, word] =
-    /; (stripped-cookies)=/.exec(said) ??
-    /detail=([\w-]+)/.exec(said) ??
-    /fwd=(bypass|request|method)/.exec(said) ??
-    [];
-  const [, header] = /header="([^"]+)"/.exec(said) ?? [];
-  const [, status] = /fwd-status=(\d+)/.exec(said) ?? [];
-  return [
-    `Last miss, ${ageText((nowMs - atMs) / 1000)} ago: ${said}`,
-    ...(word === undefined
-      ? []
-      : [
-          `  ${describeRefusal(word === 'not-anonymous' && header ? `${word}-${header}` : word, Number(status ?? 200))}`,
-        ]),
-  ];
-}
-
-function reasonsOf({ problem, answers = [] }: Explanation, wasRequested: boolean): readonly string[] {
-  // Behind a load balancer or a forwarded port, the URL that clients use does not have the listener's port.
-  if (problem !== undefined) return wasRequested ? [] : [problem];
-  const backends = answers.flatMap((answer) => answer.backends ?? []);
-  if (backends.length === 0) return ['No rule with a backend matches this URL. Run "explain" for details.'];
-  if (!backends.some(({ cached }) => cached)) {
-    const routes = answers.flatMap(({ routeId }) => routeId ?? []).map(labelOf);
-    return [
-      `Caching is off for ${routes.join(', ')}. Attach a TricksterCachePolicy with "handler: proxycache".`,
-    ];
-  }
-  if (wasRequested) return [];
-  const refusals = backends.flatMap(({ nothingStored }) => nothingStored ?? []);
-  return refusals.length > 0
-    ? refusals.map((refusal) => `No response of this backend has been cached: ${refusal}`)
-    : ['The URL has not been requested recently, or it was purged or evicted.'];
-}
-
-function describeVariant(variant: StoredVariant): string {
-  const { status, bytes, ageSeconds, freshSeconds, isAlwaysRevalidated, varies, tags, replica } = variant;
-  const freshness =
-    freshSeconds > 0
-      ? `fresh for ${ageText(freshSeconds)}`
-      : `stale for ${ageText(-freshSeconds)}, revalidated on the next request`;
-  return [
-    `Cached${replica === undefined ? '' : ` on ${replica}`}: ${status}, ${sizeText(bytes)}, ${ageText(ageSeconds)} old, ${isAlwaysRevalidated ? 'revalidated on every request' : freshness}`,
-    ...(variant.isVerifiedAsset ? ['a verified asset, for all clients'] : []),
-    ...(varies.length > 0 ? [`varies by ${varies.join(', ')}`] : []),
-    ...(tags.length > 0 ? [`tags ${tags.join(', ')}`] : []),
-  ].join('; ');
+export function describeAddress(report: AddressReport, explanation: Explanation, nowMs: number): string {
+  return `${addressLines(report, explanation, nowMs).map(printable).join('\n')}\n`;
 }

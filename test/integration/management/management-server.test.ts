@@ -30,6 +30,7 @@ describe('management port', () => {
         ...managementHandlers({
           configuration: () => configuration,
           statuses: () => [],
+          ingresses: () => [],
           problems: () => ['a.yaml:1: bad'],
           explain: ({ url }) => configuration && { path: url.pathname },
         }),

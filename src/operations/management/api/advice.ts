@@ -4,14 +4,18 @@ import { countText, percentText } from './format.js';
 export interface AdviceState {
   /** Present while traffic is observed. */
   readonly observingUntilMs?: number;
-  /** Of the last observation. */
+  /** Of the last observation that was not shorter or narrower than the one before. */
   readonly advice?: Advice;
+  /** Of a later observation that does not replace `advice`. */
+  readonly latest?: Advice;
 }
 
 export interface Advice {
   readonly replica: string;
   readonly startedAtMs: number;
   readonly observedMs: number;
+  /** The observation was limited to one route. */
+  readonly isForOneRoute?: true;
   /** The cache size that the savings are predicted for. */
   readonly cacheBytes: number;
   /** The largest saving of backend time first. */

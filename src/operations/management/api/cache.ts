@@ -2,6 +2,8 @@ import type { CacheOverview, MissCount, QueryCounts, RouteHits } from '../../../
 
 /** The JSON of `/trickster/cache`. `total`, `hosts`, `largest` and `hottest` describe the memory tier. */
 export interface CacheReport extends CacheOverview {
+  /** The requests and body bytes that backends were spared since the start. */
+  readonly saved?: { readonly requests: number; readonly bytes: number };
   readonly tiers: readonly TierReport[];
   /** The most frequent first. */
   readonly misses: readonly MissReason[];
@@ -25,6 +27,7 @@ export interface TierReport {
   /** Set by the kubectl plugin. */
   readonly replica?: string;
   readonly objects?: number | undefined;
+  /** The space that is taken, which includes overhead and replaced objects that are not reclaimed yet. */
   readonly bytes?: number | undefined;
   readonly maxBytes?: number | undefined;
   readonly evictions: number;

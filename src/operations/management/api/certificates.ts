@@ -14,6 +14,8 @@ export interface InventoryEntry {
   readonly sha256: string;
   /** The listeners that present it, and the backends that it is presented to. */
   readonly usedBy: readonly string[];
+  /** The ids of the served Ingresses that name its Secret. Absent if there are none. */
+  readonly ingresses?: readonly string[];
 }
 
 /** A certificate is reported as a problem this long before it expires. */

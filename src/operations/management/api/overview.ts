@@ -8,6 +8,10 @@ export interface Overview {
   readonly replicas: readonly ReplicaInfo[];
   /** Changes whenever the list of routes may have changed. */
   readonly revision: string;
+  /** The time of the gateway's clock, which the samples use too. */
+  readonly atMs?: number;
+  /** A firewall is configured. */
+  readonly hasFirewall?: boolean;
   /** Errors first, at most {@link MAX_PROBLEMS}. */
   readonly problems: readonly Problem[];
   readonly problemCount: number;

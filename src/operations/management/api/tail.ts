@@ -1,4 +1,4 @@
-import type { TailEntry } from '../../../shared/ir/tail.js';
+import type { TailEntry, TailFilter } from '../../../shared/ir/tail.js';
 
 /** One line of `/trickster/tail`, which is newline-delimited JSON. Empty lines keep the connection alive. */
 export type TailLine =
@@ -21,4 +21,17 @@ export async function* tailLines(body: AsyncIterable<Uint8Array>): AsyncGenerato
     // The gateway wrote these lines from the same type.
     for (const line of lines) if (line !== '') yield JSON.parse(line) as TailLine;
   }
+}
+
+/** The hostname of a host filter, which may be a URL without a path. Undefined for text that no request could match. */
+export function tailHost(text: string): string | undefined {
+  const url = URL.parse(text.includes('://') ? text : `http://${text}`);
+  return url?.pathname === '/' && !url.hostname.includes('*') ? url.hostname : undefined;
+}
+
+/** The ranges of a status filter such as `429,5xx`. Undefined for other text. */
+export function tailStatuses(text: string): TailFilter['statuses'] {
+  const words = text.toLowerCase().match(/[^\s,]+/g);
+  if (!words?.every((word) => /^[1-5](?:\d\d|xx)$/.test(word))) return undefined;
+  return words.map((word) => [Number(word.replace('xx', '00')), Number(word.replace('xx', '99'))]);
 }

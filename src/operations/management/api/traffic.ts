@@ -46,11 +46,15 @@ export const HISTORY_MS = 15 * 60_000;
 /** The JSON of `/trickster/traffic`: counts since the process started, for routes and backends that had requests. */
 export interface TrafficReport {
   readonly atMs: number;
+  /** Names the processes that are counted. Only reports with the same value can be subtracted. */
+  readonly series?: string;
   readonly routes: readonly NamedTraffic[];
   readonly backends: readonly NamedTraffic[];
   readonly queues: readonly QueueView[];
   /** The ids of the routes beyond the limit of counted routes. Their requests are summed in the entry `other`. */
   readonly uncountedRoutes?: readonly string[];
+  /** The same for backends. */
+  readonly uncountedBackends?: readonly string[];
 }
 
 /** A backend with a concurrency limit or a queue. */

@@ -26,6 +26,7 @@ import {
   type TrafficReport,
   type TrafficSample,
 } from '../../../operations/management/api/traffic.js';
+import { MAX_LISTED_FINDINGS } from '../../../operations/management/api/waf/findings.js';
 import { mergeTuningData, type TuningData } from '../../../operations/management/api/waf/tuning-data.js';
 import { dashboardFiles } from '../../../operations/management/dashboard-files.js';
 import {
@@ -34,10 +35,11 @@ import {
   ManagementServer,
   type Reply,
 } from '../../../operations/management/management-server.js';
-import { ManagementRefusal, queryManagement, requestManagement } from '../query-management.js';
+import { ManagementRefusal, requestManagement } from '../query-management.js';
 import { mergeCertificates, mergeExplanations, mergeRouteDetails, mergeStatuses } from './merge-objects.js';
 import { mergedTail } from './merged-tail.js';
 import type { Replicas } from './pod-forwards.js';
+import { ReplicaQueries } from './replica-queries.js';
 import type { Failure, Responses } from './replica-responses.js';
 
 /**
@@ -50,10 +52,11 @@ export function serveMerged(
   warn: (line: string) => void,
 ): Promise<ManagementServer> {
   const warned = new Set<string>();
+  const queries = new ReplicaQueries(replicas);
   const merged =
     <T>(merge: (responses: Responses<T>, failures: readonly Failure[], url: URL) => unknown): Handler =>
     async (url) => {
-      const results = await Promise.all(replicas.list().map((replica) => query<T>(replica, url)));
+      const results = await queries.all<T>(url);
       const [first, ...others] = results.filter((result) => 'value' in result);
       const failures = results.filter((result) => 'error' in result);
       if (!first) return failureReply(failures);
@@ -78,7 +81,10 @@ export function serveMerged(
     '/trickster/cache': (url, caller) =>
       (url.searchParams.has('url') ? merged<AddressReport>(mergeAddressReports) : cache)(url, caller),
     '/trickster/waf': merged<readonly WafEvent[]>((responses) =>
-      responses.flatMap(({ value }) => value).sort((a, b) => b.atMs - a.atMs),
+      responses
+        .flatMap(({ value }) => value)
+        .sort((a, b) => b.atMs - a.atMs)
+        .slice(0, MAX_LISTED_FINDINGS),
     ),
     '/trickster/waf-observations': merged<TuningData>((responses) =>
       mergeTuningData(responses.map(({ value }) => value)),
@@ -87,27 +93,12 @@ export function serveMerged(
       mergeDetections(responses.map(({ value }) => value)),
     ),
     '/trickster/tail': (url) => mergedTail(replicas, url),
-    '/trickster/advise': (url) => fromFirstReplica(replicas, url),
-    '/trickster/advice': (url) => fromFirstReplica(replicas, url),
+    '/trickster/advise': (url) => fromFirstReplica(queries, url),
+    '/trickster/advice': (url) => fromFirstReplica(queries, url),
     ...dashboardFiles(),
   };
   // Everything here is fetched with the user's cluster credentials, so no token opens it and nothing is public.
   return ManagementServer.listen({ address: '127.0.0.1', port, handlers });
-}
-
-async function query<T>(
-  replica: ReturnType<Replicas['list']>[number],
-  { pathname, search }: URL,
-): Promise<Responses<T>[number] | Failure> {
-  if ('error' in replica) return replica;
-  const { name } = replica;
-  try {
-    return { name, value: await queryManagement<T>(replica, pathname + search) };
-  } catch (error) {
-    return error instanceof ManagementRefusal
-      ? { name, error: error.reason, status: error.status }
-      : { name, error: messageOf(error) };
-  }
 }
 
 /** A refusal, such as that of an invalid parameter, is passed on as it is. */
@@ -121,8 +112,8 @@ function failureReply(failures: readonly Failure[]): Reply {
 }
 
 /** Streams the response of one replica. Each replica has a cache of its own, so advice is not added up. */
-async function fromFirstReplica(replicas: Replicas, { pathname, search }: URL): Promise<Reply> {
-  const replica = replicas.list().find((one) => 'mgmt' in one);
+async function fromFirstReplica(queries: ReplicaQueries, { pathname, search }: URL): Promise<Reply> {
+  const replica = queries.first();
   if (!replica) return { status: 503, body: 'No replica responds.\n' };
   const closed = new AbortController();
   try {
@@ -162,6 +153,12 @@ function mergeCacheReports(responses: Responses<CacheReport>, most: number): Cac
       .slice(0, most);
   return {
     total: reports.map(({ total }) => total).reduce(addSums),
+    saved: reports
+      .flatMap(({ saved }) => saved ?? [])
+      .reduce((a, b) => ({ requests: a.requests + b.requests, bytes: a.bytes + b.bytes }), {
+        requests: 0,
+        bytes: 0,
+      }),
     hosts: top(
       sumBy(
         reports.flatMap(({ hosts }) => hosts),
@@ -213,6 +210,8 @@ export function mergeOverviews(responses: Responses<Overview>, failures: readonl
       ...failures.map(({ name, error }) => ({ name, error })),
     ],
     revision: overviews.map(({ revision }) => revision).join(' '),
+    atMs: Math.max(...overviews.map(({ atMs = Date.now() }) => atMs)),
+    hasFirewall: overviews.some(({ hasFirewall }) => hasFirewall),
     problems: problems.slice(0, MAX_PROBLEMS),
     problemCount: problems.length + omitted,
     samples: mergeSamples(overviews),
@@ -221,9 +220,12 @@ export function mergeOverviews(responses: Responses<Overview>, failures: readonl
 
 function mergeTraffic(responses: Responses<TrafficReport>): TrafficReport {
   const uncounted = new Set(responses.flatMap(({ value }) => value.uncountedRoutes ?? []));
+  const backends = new Set(responses.flatMap(({ value }) => value.uncountedBackends ?? []));
   return {
     atMs: Date.now(),
+    ...(backends.size > 0 && { uncountedBackends: [...backends] }),
     ...(uncounted.size > 0 && { uncountedRoutes: [...uncounted] }),
+    series: responses.map(({ name, value }) => value.series ?? name).join(),
     routes: sumById(responses.flatMap(({ value }) => value.routes)),
     backends: sumById(responses.flatMap(({ value }) => value.backends)),
     queues: sumQueues(responses.flatMap(({ value }) => value.queues)),

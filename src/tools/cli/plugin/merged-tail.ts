@@ -1,16 +1,21 @@
+import { setTimeout } from 'node:timers/promises';
+
 import { type TailLine, tailLines } from '../../../operations/management/api/tail.js';
 import type { Reply } from '../../../operations/management/management-server.js';
 import { tailReply } from '../../../operations/management/tail-handler.js';
 import { messageOf } from '../../../shared/util/errors.js';
 import { ManagementRefusal, requestManagement } from '../query-management.js';
 import type { Replicas } from './pod-forwards.js';
+import { MAX_LAG_MS } from './replica-queries.js';
 
 const REATTACH_MS = 2_000;
 
 /** Joins the tail streams of all replicas, including those that start later. */
 export async function mergedTail(replicas: Replicas, { pathname, search }: URL): Promise<Reply> {
   const streams = new TailStreams(replicas, pathname + search);
-  const errors = await streams.attach();
+  // A replica that hangs must not hold up the streams of the others.
+  const patience = streams.firstAttached.then(() => setTimeout(MAX_LAG_MS, [], { ref: false }));
+  const errors = await Promise.race([streams.attach(), patience]);
   if (streams.size === 0) {
     const [error] = errors;
     if (error instanceof ManagementRefusal) return { status: error.status, body: `${error.reason}\n` };
@@ -30,6 +35,7 @@ class TailStreams {
   readonly #replicas: Replicas;
   readonly #path: string;
   readonly #controller = new AbortController();
+  readonly #first = Promise.withResolvers<undefined>();
   readonly #attached = new Set<string>();
   /** Replicas whose failure has been reported since they were last attached. */
   readonly #reported = new Set<string>();
@@ -42,6 +48,10 @@ class TailStreams {
   constructor(replicas: Replicas, path: string) {
     this.#replicas = replicas;
     this.#path = path;
+  }
+
+  get firstAttached(): Promise<undefined> {
+    return this.#first.promise;
   }
 
   get size(): number {
@@ -58,6 +68,7 @@ class TailStreams {
         if ('error' in replica) throw new Error(replica.error);
         const { body } = await requestManagement(replica, this.#path, { signal: this.#controller.signal });
         this.#reported.delete(name);
+        this.#first.resolve(undefined);
         if (body) void this.#relay(name, body);
         return [];
       } catch (error) {

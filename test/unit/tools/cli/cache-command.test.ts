@@ -63,8 +63,8 @@ describe('trickster-gateway cache', () => {
     };
     expect(describeSurvey(survey, NOW)).to.equal(`In memory: 12 objects, 1.2 MiB, 1,000 uses
 
-objects  size  limit  evictions  read hits  errors  tier
-      -     -      -          0          3       2  default/redis  DOWN: ECONNREFUSED
+objects  allocated  limit  evictions  read hits  errors  tier
+      -          -      -          0          3       2  default/redis  DOWN: ECONNREFUSED
 
 hit ratio  revalidated  requests  route
     50.0%        12.5%      1600  HTTPRoute shop/web
