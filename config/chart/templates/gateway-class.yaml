@@ -42,7 +42,7 @@ metadata:
   namespace: {{ $.Release.Namespace | quote }}
 data:
   addressing: service
-  {{- range $key, $value := omit .Values.gatewayClass.parameters "addressing" }}
+  {{- range $key, $value := omit (.Values.gatewayClass.parameters | default dict) "addressing" }}
   {{ $key }}: {{ include "trickster-gateway.text" $value | quote }}
   {{- end }}
 {{- end }}
