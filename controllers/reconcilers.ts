@@ -26,6 +26,7 @@ import { TelemetryPolicyReconciler } from './telemetry-policy.js';
 import { TlsRouteReconciler } from './tls-route.js';
 import { TricksterCachePolicyReconciler } from './trickster-cache-policy.js';
 import { TricksterFilterReconciler } from './trickster-filter.js';
+import { TricksterQueryReconciler } from './trickster-query.js';
 import { TricksterTrafficPolicyReconciler } from './trickster-traffic-policy.js';
 import { UdpRouteReconciler } from './udp-route.js';
 
@@ -49,6 +50,7 @@ export const RECONCILERS = {
   TricksterFilter: TricksterFilterReconciler,
   AddressPool: AddressPoolReconciler,
   CachePurge: CachePurgeReconciler,
+  TricksterQuery: TricksterQueryReconciler,
   IngressClass: IngressClassReconciler,
   Ingress: IngressReconciler,
   Service: ServiceReconciler,

@@ -6,4 +6,5 @@ resources:
   - cachepurges.trickstercache.org.yaml
   - trickstercachepolicies.trickstercache.org.yaml
   - tricksterfilters.trickstercache.org.yaml
+  - tricksterqueries.trickstercache.org.yaml
   - trickstertrafficpolicies.trickstercache.org.yaml

@@ -126,7 +126,10 @@ const checks: readonly (readonly [name: string, check: () => Promise<void> | voi
         .map(({ kind, metadata }) => `${kind} ${metadata.namespace ?? ''}/${metadata.name}`)
         .sort();
       const expected = [
+        'ClusterRole /trickster-gateway-admin',
         'ClusterRole /trickster-gateway-cluster',
+        'ClusterRole /trickster-gateway-edit',
+        'ClusterRole /trickster-gateway-view',
         'Role blog/trickster-gateway',
         'Role blog/trickster-gateway-status',
         'Role shop/trickster-gateway',

@@ -54,6 +54,8 @@ secretNamespaces: []
 secretNamespaceSelector: {}
 # Create and patch Services only in the release's namespace. See docs/guides/narrow-role.md for both.
 confineServiceWrites: false
+# Add routes, policies and kubectl trickster -n to the built-in roles view, edit and admin.
+aggregateRoles: true
 # Let routes from several namespaces share a hostname.
 crossNamespacePaths: false
 # Serve HTTP/3 on HTTPS listeners, and add port 443/UDP to the Service. The load balancer must support mixed protocols.

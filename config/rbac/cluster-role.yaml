@@ -21,7 +21,13 @@ rules:
     resources: [xbackends, xbackendtrafficpolicies, xtelemetrypolicies]
     verbs: [list, watch]
   - apiGroups: [trickstercache.org]
-    resources: [trickstercachepolicies, trickstertrafficpolicies, tricksterfilters, addresspools, cachepurges]
+    resources:
+      - trickstercachepolicies
+      - trickstertrafficpolicies
+      - tricksterfilters
+      - addresspools
+      - cachepurges
+      - tricksterqueries
     verbs: [list, watch]
   - apiGroups: ['']
     resources: [services, secrets, configmaps, namespaces]
@@ -54,6 +60,7 @@ rules:
       - tricksterfilters.trickstercache.org
       - addresspools.trickstercache.org
       - cachepurges.trickstercache.org
+      - tricksterqueries.trickstercache.org
     verbs: [get]
   # Policies of other implementations. A route whose access one of them restricts fails closed, and any other causes an
   # Event. Only the kinds listed here are watched.

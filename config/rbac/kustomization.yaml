@@ -5,3 +5,4 @@ resources:
   - cluster-role.yaml
   - status-role.yaml
   - leader-election-role.yaml
+  - user-roles.yaml

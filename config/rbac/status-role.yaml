@@ -51,6 +51,13 @@ rules:
   - apiGroups: [trickstercache.org]
     resources: [cachepurges]
     verbs: [get, delete]
+  # Each replica patches its response into a TricksterQuery, and the leader deletes those that have expired.
+  - apiGroups: [trickstercache.org]
+    resources: [tricksterqueries/status]
+    verbs: [patch]
+  - apiGroups: [trickstercache.org]
+    resources: [tricksterqueries]
+    verbs: [delete]
   - apiGroups: [networking.k8s.io]
     resources: [ingresses]
     verbs: [get]

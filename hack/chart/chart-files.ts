@@ -41,6 +41,7 @@ export function chartFiles(): ReadonlyMap<string, string> {
     ...rules,
     ...definitions,
     ...boardFiles(),
+    [`${CHART}/generated/user-roles.yaml`, HEADER + stringify(userRoles())],
     [`${CHART}/generated/alert-rules.yaml`, HEADER + stringify(fieldOf(ALERTS, 'spec'), { lineWidth: 0 })],
     [`${CHART}/generated/trickster-gateway.yaml`, configuration],
     [
@@ -49,6 +50,16 @@ export function chartFiles(): ReadonlyMap<string, string> {
     ],
     [`${CHART}/values.schema.json`, valuesSchema()],
   ]);
+}
+
+/** The labels and rules of each role for users, by the end of its name. */
+function userRoles(): object {
+  return Object.fromEntries(
+    parseAllDocuments(readFileSync('config/rbac/user-roles.yaml', 'utf8')).map((role) => [
+      String(role.getIn(['metadata', 'name'])).replace('trickster-gateway-', ''),
+      { labels: role.getIn(['metadata', 'labels']), rules: role.get('rules') },
+    ]),
+  );
 }
 
 /** Neither kustomize nor Helm reads a file outside its own folder, so each gets a copy. */

@@ -4,12 +4,14 @@ import { stringify } from 'yaml';
 import { DEFINITIONS, KINDS, type Kind } from '../../src/control-plane/apis/kinds.js';
 import { propertyOf } from '../../src/control-plane/apis/validation/schema-node.js';
 import { toOpenApi, type OpenApiSchema } from './open-api.js';
-import { conditions, observedGeneration, policyStatus, purgeStatus } from './policy-status.js';
+import { conditions, observedGeneration, policyStatus, purgeStatus, queryStatus } from './policy-status.js';
 
 interface OwnKind {
   readonly kind: Kind;
   readonly singular: string;
   readonly shortNames: readonly string[];
+  /** Default: `gateway-api`. */
+  readonly categories?: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
   readonly description: string;
   readonly status: OpenApiSchema;
@@ -122,6 +124,17 @@ const OWN_KINDS: readonly OwnKind[] = [
       AGE,
     ],
   },
+  {
+    kind: 'TricksterQuery',
+    singular: 'tricksterquery',
+    shortNames: ['tquery'],
+    // Users with the role `view` may not list queries, so `kubectl get gateway-api` would fail for them.
+    categories: [],
+    labels: {},
+    description: 'A short-lived request of kubectl trickster for the routes and traffic of one namespace.',
+    status: queryStatus,
+    columns: [{ name: 'Command', type: 'string', jsonPath: '.spec.command' }, AGE],
+  },
 ];
 
 /** The text of each file of crds/, by its name. */
@@ -147,6 +160,7 @@ function toDefinition(own: OwnKind) {
   const description = KINDS.find(({ kind }) => kind === own.kind);
   if (!description) throw new Error(`${own.kind} is not in KINDS`);
   const { group, plural, namespaced, versions } = description;
+  const { categories = ['gateway-api'] } = own;
   return {
     apiVersion: 'apiextensions.k8s.io/v1',
     kind: 'CustomResourceDefinition',
@@ -164,7 +178,7 @@ function toDefinition(own: OwnKind) {
         plural,
         singular: own.singular,
         shortNames: own.shortNames,
-        categories: ['gateway-api'],
+        ...(categories.length > 0 && { categories }),
       },
       versions: versions.map((name, index) => ({
         name,

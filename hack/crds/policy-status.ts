@@ -1,3 +1,4 @@
+import { MAX_BODY_BYTES } from '../../src/control-plane/queries/query-status.js';
 import type { OpenApiSchema } from './open-api.js';
 
 const text = (maxLength: number, extra: OpenApiSchema = {}): OpenApiSchema => ({
@@ -134,6 +135,35 @@ export const purgeStatus: OpenApiSchema = {
             type: 'string',
             format: 'date-time',
             description: 'The time at which the replica finished.',
+          },
+        },
+      },
+    },
+  },
+};
+
+/** Of a TricksterQuery. A map lets each replica patch its own entry without conflicts. */
+export const queryStatus: OpenApiSchema = {
+  type: 'object',
+  properties: {
+    replicas: {
+      type: 'object',
+      description: 'The latest response of each replica, by the name of its pod.',
+      additionalProperties: {
+        type: 'object',
+        required: ['code', 'body'],
+        properties: {
+          code: {
+            type: 'integer',
+            format: 'int32',
+            description: 'An HTTP status code: 200 for a result, 202 while more will follow, or an error.',
+          },
+          body: text(MAX_BODY_BYTES, { description: 'JSON or an error message, gzipped and in base64.' }),
+          peers: {
+            type: 'array',
+            description: 'The pods that are expected to respond. Absent if they are unknown.',
+            'x-kubernetes-list-type': 'atomic',
+            items: text(253),
           },
         },
       },

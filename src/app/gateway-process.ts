@@ -39,6 +39,8 @@ import { controlProblems, ReloadReport } from '../operations/diagnostics/reload-
 import type { RunOptions } from '../options/run-options.js';
 import { apiProblem, type Environment } from './environment/environment.js';
 import { CachePurges } from '../control-plane/purges/cache-purges.js';
+import type { QueryResponder } from '../control-plane/queries/query-responder.js';
+import { QueryRunner } from '../control-plane/queries/query-runner.js';
 import { DiskCatchUp } from '../control-plane/purges/disk-catch-up.js';
 import { SeenPurges } from '../control-plane/purges/seen-purges.js';
 import { telemetryModule } from './modules/telemetry-module.js';
@@ -91,6 +93,8 @@ async function connect(
 export class GatewayProcess {
   /** Set by `start`. */
   ports: OperatorPorts = { management: 0, metrics: 0 };
+  /** Reports on one namespace. Set by `start`. */
+  responder: QueryResponder | undefined;
   readonly #isStandalone: boolean;
   readonly #movablePorts: RunOptions['movablePorts'];
   /** The current options. Completes with the process. */
@@ -331,6 +335,7 @@ export class GatewayProcess {
       sessionKeys: () => this.#sessionKeys,
     });
     this.#endpoints.push(managementPort);
+    this.#runQueries(managementPort.responder);
     const { ingress } = kubernetes;
     if (ingress.nginxMetrics)
       this.#nginx = new NginxMetrics(this.#container.get(TOKENS.Engine), registry, ingress);
@@ -338,6 +343,23 @@ export class GatewayProcess {
     const metricsPort = await openMetricsPort(this.#container, metrics, fallsBackIfInUse, this.#nginx);
     this.#endpoints.push(metricsPort);
     this.ports = { management: managementPort.port, metrics: metricsPort.port };
+  }
+
+  #runQueries(responder: QueryResponder): void {
+    const { queries } = this.#environment;
+    this.responder = responder;
+    if (!queries) return;
+    const runner = new QueryRunner({
+      ...queries,
+      responder,
+      isLeader: () => this.#isLeading,
+      clock: this.#container.get(TOKENS.Clock),
+      logger: this.#logger.child({ component: 'queries' }),
+    });
+    void runner.run(this.#container.get(TOKENS.QueryReconciler).snapshots$);
+    this.#subscriptions.add(() => {
+      runner.stop();
+    });
   }
 
   #publishKeys(onError: (problem: unknown) => void): Subscription {

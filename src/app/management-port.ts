@@ -14,7 +14,7 @@ import { WafObservations } from '../operations/diagnostics/waf-observations.js';
 import { TokenGate, type TokenReviewer } from '../operations/management/action-gate.js';
 import { labelOf } from '../operations/management/api/format.js';
 import type { Problem } from '../operations/management/api/overview.js';
-import { cacheHandler } from '../operations/management/cache-handler.js';
+import { cacheHandler, type CacheView } from '../operations/management/cache-handler.js';
 import { dashboardFiles } from '../operations/management/dashboard-files.js';
 import { dashboardHandlers } from '../operations/management/dashboard-handlers.js';
 import {
@@ -26,6 +26,8 @@ import {
 import { type Handler, ManagementServer } from '../operations/management/management-server.js';
 import { purgeAction } from '../operations/management/purge-action.js';
 import { tailHandler } from '../operations/management/tail-handler.js';
+import { NamespaceResponder } from '../operations/namespace-view/namespace-responder.js';
+import type { QueryResponder } from '../control-plane/queries/query-responder.js';
 import type { ManagementOptions } from '../options/sections/management.js';
 import type { MetricsOptions } from '../options/sections/metrics.js';
 import { TOKENS } from '../control-plane/tokens.js';
@@ -71,7 +73,7 @@ export async function openManagementPort(
   container: Container,
   options: ManagementOptions,
   state: ProcessState,
-): Promise<Pick<ManagementServer, 'port' | 'close'>> {
+): Promise<Pick<ManagementServer, 'port' | 'close'> & { readonly responder: QueryResponder }> {
   const engine = container.get(TOKENS.Engine);
   const clock = container.get(TOKENS.Clock);
   const firewall = new WafHistory(engine.bus, container.get(TOKENS.Metrics));
@@ -79,6 +81,9 @@ export async function openManagementPort(
   const diagnostics = createDiagnostics(container, state, firewall);
   const history = new TrafficHistory(() => trafficTotals(engine), clock);
   const name = replicaName();
+  const cache = cacheViewOf(container);
+  const tail = new TailHub(engine.bus, state.loggedHeaders);
+  const advisor = createAdvisor(container, name, state);
   const version = productVersion();
   const startedAtMs = clock.now();
   const server = await ManagementServer.listen({
@@ -126,12 +131,12 @@ export async function openManagementPort(
         route: (id) => diagnostics.route(id),
         objects: () => diagnostics.objects(),
       }),
-      '/trickster/cache': cacheHandlerOf(container),
-      '/trickster/tail': tailHandler(new TailHub(engine.bus, state.loggedHeaders), name, state.isStandalone),
+      '/trickster/cache': cacheHandler(cache),
+      '/trickster/tail': tailHandler(tail, name, state.isStandalone),
       '/trickster/waf': firewall.handler,
       '/trickster/waf-observations': observations.handler,
       '/trickster/detections': detectionsHandlerOf(container, state),
-      ...adviceHandlers(createAdvisor(container, name, state)),
+      ...adviceHandlers(advisor),
     },
     actions: { '/trickster/purge': purgeAction(state.purger, container.get(TOKENS.Logger)) },
     signedActions: relayActions(container, { ...state, name, port: options.port }),
@@ -140,7 +145,11 @@ export async function openManagementPort(
       reviewer: options.kubernetesTokens ? state.tokens : undefined,
     }),
   });
-  return withHistory(server, history);
+  const sources = { diagnostics, cache, tail, advisor, statuses: state.statuses, served: state.outcome };
+  return {
+    ...withHistory(server, history),
+    responder: new NamespaceResponder({ ...sources, now: () => clock.now() }),
+  };
 }
 
 /** Rejects with ERR_ENVIRONMENT if the port cannot be opened. */
@@ -187,17 +196,22 @@ function detectionsHandlerOf(container: Container, { outcome }: ProcessState): H
   return new DenialHistory(bus, container.get(TOKENS.Metrics), controls).handler;
 }
 
-function cacheHandlerOf(container: Container): ReturnType<typeof cacheHandler> {
+function cacheViewOf(container: Container): CacheView {
   const engine = container.get(TOKENS.Engine);
-  return cacheHandler({
-    inspect: (url) => engine.inspect(url),
+  return {
+    inspect: (url, namespace) => engine.inspect(url, namespace),
     report: async (request) => {
       const survey = await engine.survey(request);
       const { savedRequests: requests, savedBytes: bytes } = trafficTotals(engine);
-      const report = cacheReport(survey, await engine.misses(), engine.caches(), await engine.queries());
+      const report = cacheReport(
+        survey,
+        await engine.misses(request.namespace),
+        engine.caches(),
+        await engine.queries(),
+      );
       return { ...report, saved: { requests, bytes } };
     },
-  });
+  };
 }
 
 /** Samples the traffic for as long as the port is open. */

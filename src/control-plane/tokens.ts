@@ -58,8 +58,9 @@ export const TOKENS = {
   Aggregator: token<Aggregator>('Aggregator'),
   /** What this process would write, for the management port. */
   StatusStore: token<StatusStore>('StatusStore'),
-  /** The reconcilers of all kinds, to be injected as many. */
+  /** The reconcilers of the kinds that a pass reads, to be injected as many. */
   Reconciler: token<ResourceSource>('Reconciler'),
+  QueryReconciler: token<ResourceSource<ObjectsByKind['TricksterQuery']>>('QueryReconciler'),
   /** Where the objects of a kind come from, before anything is filtered: the API server or files. */
   sources,
 } as const;

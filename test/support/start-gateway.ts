@@ -50,6 +50,11 @@ export class TestGateway {
   #inProcess: InProcess | undefined;
   #firstText = '';
 
+  /** How a gateway in this process responds to TricksterQueries. */
+  get responder(): NonNullable<InProcess['responder']> {
+    return this.#inProcess!.responder!;
+  }
+
   /** Chooses free ports, or takes the given ones, before the start. They stay the same across restarts. */
   async reservePorts(given?: GatewayPorts): Promise<this> {
     if (this.ports.http !== 0) return this;

@@ -46,6 +46,7 @@ rules:
       - tricksterfilters.trickstercache.org
       - addresspools.trickstercache.org
       - cachepurges.trickstercache.org
+      - tricksterqueries.trickstercache.org
     verbs:
       - get
   - apiGroups:

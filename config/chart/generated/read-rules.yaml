@@ -33,6 +33,7 @@ rules:
       - tricksterfilters
       - addresspools
       - cachepurges
+      - tricksterqueries
     verbs:
       - list
       - watch
@@ -88,6 +89,7 @@ rules:
       - tricksterfilters.trickstercache.org
       - addresspools.trickstercache.org
       - cachepurges.trickstercache.org
+      - tricksterqueries.trickstercache.org
     verbs:
       - get
   - apiGroups:

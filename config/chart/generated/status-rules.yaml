@@ -69,6 +69,18 @@ rules:
       - get
       - delete
   - apiGroups:
+      - trickstercache.org
+    resources:
+      - tricksterqueries/status
+    verbs:
+      - patch
+  - apiGroups:
+      - trickstercache.org
+    resources:
+      - tricksterqueries
+    verbs:
+      - delete
+  - apiGroups:
       - networking.k8s.io
     resources:
       - ingresses

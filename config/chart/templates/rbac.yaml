@@ -108,3 +108,14 @@ roleRef:
   kind: Role
   name: {{ $name }}-leader-election
 subjects: {{- include "trickster-gateway.subject" . | nindent 2 }}
+{{- range $level, $role := .Files.Get "generated/user-roles.yaml" | fromYaml }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: {{ $name }}-{{ $level }}
+  {{- if $.Values.aggregateRoles }}
+  labels: {{- toYaml $role.labels | nindent 4 }}
+  {{- end }}
+rules: {{- toYaml $role.rules | nindent 2 }}
+{{- end }}

@@ -28,6 +28,7 @@ rules:
       - tricksterfilters.trickstercache.org
       - addresspools.trickstercache.org
       - cachepurges.trickstercache.org
+      - tricksterqueries.trickstercache.org
     verbs: [get]
   # Events of a GatewayClass are in the namespace `default`.
   - apiGroups: ['']

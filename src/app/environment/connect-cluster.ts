@@ -14,7 +14,8 @@ import { decodeObject } from '../../control-plane/kube/watch/decode-object.js';
 import { watchForeignPolicies } from '../../control-plane/kube/watch/foreign-policies.js';
 import { KubeSources, type NamespaceScope } from '../../control-plane/kube/watch/kube-sources.js';
 import { StatusCache } from '../../control-plane/kube/watch/status-cache.js';
-import { listReplicas } from '../../control-plane/purges/replica-names.js';
+import { listReplicas, replicaNames } from '../../control-plane/purges/replica-names.js';
+import type { QueryAccess } from '../../control-plane/queries/query-runner.js';
 import { hostRecordIn, hostRecordLocation } from '../../control-plane/status/host-record-writer.js';
 import { findMissingListeners } from '../../control-plane/status/missing-listeners.js';
 import { secretScope } from '../../control-plane/secrets/secret-scope.js';
@@ -60,6 +61,7 @@ export function connectCluster(connection: ClusterConnection, client = httpClien
     tokens: { review: (token, namespace) => reviewToken(client, token, namespace) },
     replicas,
     ...(!options.isReadOnly && { purgeTimes: new PurgeTimes(client, access.hostRecord.namespace) }),
+    ...(!options.isReadOnly && { queries: queryAccess(access, options) }),
     findMissing: (outcome, isLeading) =>
       // The leader's own statuses are authoritative. A read-only replica could wait forever on a status that
       // is never corrected.
@@ -68,6 +70,18 @@ export function connectCluster(connection: ClusterConnection, client = httpClien
       report.unsubscribe();
       return client.close();
     },
+  };
+}
+
+function queryAccess(
+  { client, discovery }: ClusterAccess,
+  { publishedService }: KubernetesOptions,
+): QueryAccess {
+  return {
+    client,
+    findKind: () => discovery.find('TricksterQuery'),
+    replica: replicaName(),
+    replicas: async () => publishedService && replicaNames(client, publishedService),
   };
 }
 

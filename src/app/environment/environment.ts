@@ -13,6 +13,7 @@ import type { TokenReviewer } from '../../operations/management/action-gate.js';
 import type { PurgeReports } from '../../control-plane/purges/purge-report.js';
 import type { PurgeTimes } from '../../control-plane/purges/purge-times.js';
 import type { Replica } from '../../control-plane/purges/replica-names.js';
+import type { QueryAccess } from '../../control-plane/queries/query-runner.js';
 import type { Problem } from '../../operations/management/api/overview.js';
 import { PROBLEMS } from '../../shared/causes/object-problems.js';
 
@@ -34,6 +35,8 @@ export interface Environment {
   readonly replicas?: () => Promise<readonly Replica[] | undefined>;
   /** Absent without a cluster, and in a read-only replica. */
   readonly purgeTimes?: PurgeTimes;
+  /** Absent without a cluster, and in a read-only replica. */
+  readonly queries?: QueryAccess;
   /** Describes what an outcome shows as not served although it should be. Another replica may serve it. */
   findMissing(outcome: Pick<PassOutcome, 'cluster' | 'statuses'>, isLeading: boolean): readonly string[];
   /** Rejects with ERR_CONFIG_INVALID if the input is unsafe to start with. Absent in a cluster. */

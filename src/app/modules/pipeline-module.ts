@@ -69,7 +69,10 @@ export function pipelineModule(parts: PipelineParts): ContainerModule {
       bind(token).toConstantValue(input.sourceOf(kind));
     }
     bind(TOKENS.Libraries).toConstantValue(libraries);
-    for (const reconciler of Object.values(RECONCILERS)) {
+    // Queries bypass the aggregator, so that they start no pass.
+    const { TricksterQuery, ...aggregated } = RECONCILERS;
+    bind(TOKENS.QueryReconciler).to(TricksterQuery).inSingletonScope();
+    for (const reconciler of Object.values(aggregated)) {
       bind<ResourceSource>(TOKENS.Reconciler).to(reconciler).inSingletonScope();
     }
     bind(TOKENS.StatusStore)

@@ -137,10 +137,10 @@ channel.respond(ADJUST, (live) => {
 const { administration } = dataPlane;
 channel.respond(PURGE, (request) => administration.purge(request));
 channel.respond(SURVEY, (request) => administration.survey(request));
-channel.respond(MISSES, () => administration.misses());
+channel.respond(MISSES, (namespace) => administration.misses(namespace));
 channel.respond(QUERIES, () => administration.queries());
 channel.respond(TAKE_NGINX_BATCH, () => dataPlane.nginxRecorder?.take());
-channel.respond(INSPECT, (url) => administration.inspect(url));
+channel.respond(INSPECT, ({ url, namespace }) => administration.inspect(url, namespace));
 channel.respond(CONNECT_TIER, ({ cache, ...connection }) => {
   dataPlane.connectTier(cache, connection);
   return undefined;

@@ -12,6 +12,7 @@ import {
 import * as ingress from './ingress/index.js';
 import { AddressPoolSchema } from './infra/address-pool.js';
 import { CachePurgeSchema } from './infra/cache-purge.js';
+import { TricksterQuerySchema } from './infra/trickster-query.js';
 import {
   TRAFFIC_POLICY_TARGETS,
   TricksterTrafficPolicySchema,
@@ -151,6 +152,11 @@ export const DEFINITIONS = {
     group: TRICKSTER_GROUP,
     versions: ['v1alpha1'],
     rules: [somethingToPurge],
+  }),
+  TricksterQuery: define('tricksterqueries', TricksterQuerySchema, {
+    group: TRICKSTER_GROUP,
+    versions: ['v1alpha1'],
+    mayBeForbidden: true,
   }),
   IngressClass: builtIn('ingressclasses', ingress.IngressClassSchema, {
     group: INGRESS_GROUP,

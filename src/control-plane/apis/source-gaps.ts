@@ -54,6 +54,7 @@ export const ACCESS_ROLES = {
   XTelemetryPolicy: 'neutral',
   AddressPool: 'neutral',
   CachePurge: 'neutral',
+  TricksterQuery: 'neutral',
   Service: 'neutral',
   EndpointSlice: 'neutral',
   ClusterTrustBundle: 'neutral',

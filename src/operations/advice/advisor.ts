@@ -31,12 +31,23 @@ export interface AdvisorSettings {
   readonly served: () => Served;
 }
 
-/** The main thread's part of `advise`: runs one observation at a time, and keeps the advice of the last one. */
+interface Observation {
+  readonly store: SampleStore;
+  readonly assets: AssetStore;
+  /** Aborted once the workers are to stop sampling. */
+  readonly ended: AbortController;
+  sampling: Sampling;
+}
+
+/**
+ * The main thread's part of `advise`. It runs one observation at a time for operators, and keeps its advice. Observations
+ * of other routes can run beside it.
+ */
 export class Advisor implements AdviceSource {
   readonly routePrefixes: AdvisorSettings['routePrefixes'];
   readonly #bus: MessageBus;
   readonly #settings: AdvisorSettings;
-  #current: { store: SampleStore; assets: AssetStore; sampling: Sampling; isOver: boolean } | undefined;
+  readonly #running = new Map<number, Observation>();
   #state: AdviceState = {};
   #observations = 0;
 
@@ -45,18 +56,14 @@ export class Advisor implements AdviceSource {
     this.#settings = settings;
     this.routePrefixes = settings.routePrefixes;
     bus.subscribe(SAMPLE_BATCHES, (batch) => {
-      const current = this.#current;
-      if (current?.sampling.observation !== batch.observation) return;
+      const current = this.#running.get(batch.observation);
+      if (!current) return;
       current.store.add(batch);
       current.assets.add(batch.assets, settings.routeOf);
       const { urlRate, requestRate } = current.store;
-      if (
-        current.isOver ||
-        (urlRate === current.sampling.urlRate && requestRate === current.sampling.requestRate)
-      )
-        return;
+      if (urlRate === current.sampling.urlRate && requestRate === current.sampling.requestRate) return;
       current.sampling = { ...current.sampling, urlRate, requestRate };
-      bus.publish(SAMPLING, current.sampling);
+      this.#publish();
     });
   }
 
@@ -64,7 +71,50 @@ export class Advisor implements AdviceSource {
     return this.#state;
   }
 
-  async observe({ durationMs, routePrefixes }: AdviceRequest, signal: AbortSignal): Promise<Advice> {
+  /** For operators. It cuts short the other observations of the same routes. */
+  async observe(request: AdviceRequest, signal: AbortSignal): Promise<Advice> {
+    for (const { ended } of this.#overlapping(request)) ended.abort();
+    const kept = this.#state;
+    this.#state = { ...kept, observingUntilMs: Date.now() + request.durationMs };
+    try {
+      const advice = {
+        ...(await this.#observe(request, signal)),
+        ...(request.routePrefixes && { isForOneRoute: true as const }),
+      };
+      this.#state =
+        kept.advice && !replaces(advice, kept.advice, !signal.aborted)
+          ? { advice: kept.advice, latest: advice }
+          : { advice };
+      return advice;
+    } catch (error) {
+      this.#state = kept;
+      throw error;
+    }
+  }
+
+  /** Leaves {@link state} alone. Undefined if one of the routes is being observed, because a response has only one tap. */
+  observeIfFree(request: AdviceRequest, signal: AbortSignal): Promise<Advice> | undefined {
+    return this.#overlapping(request).length === 0 ? this.#observe(request, signal) : undefined;
+  }
+
+  #active(): readonly Observation[] {
+    return [...this.#running.values()].filter(({ ended }) => !ended.signal.aborted);
+  }
+
+  #overlapping({ routePrefixes: wanted = [''] }: AdviceRequest): readonly Observation[] {
+    return this.#active().filter(({ sampling: { routePrefixes = [''] } }) =>
+      routePrefixes.some((one) => wanted.some((other) => one.startsWith(other) || other.startsWith(one))),
+    );
+  }
+
+  #publish(): void {
+    this.#bus.publish(
+      SAMPLING,
+      this.#active().map(({ sampling }) => sampling),
+    );
+  }
+
+  async #observe({ durationMs, routePrefixes }: AdviceRequest, signal: AbortSignal): Promise<Advice> {
     const startedAtMs = Date.now();
     const sampling = {
       observation: ++this.#observations,
@@ -74,20 +124,21 @@ export class Advisor implements AdviceSource {
       ...(routePrefixes && { routePrefixes }),
     };
     const { replica, cacheBytes, routeOf, served } = this.#settings;
-    const current = { store: new SampleStore(routeOf), assets: new AssetStore(), sampling, isOver: false };
-    this.#current = current;
-    const kept = this.#state;
-    this.#state = { ...kept, observingUntilMs: startedAtMs + durationMs };
-    this.#bus.publish(SAMPLING, sampling);
+    const ended = new AbortController();
+    const current = { store: new SampleStore(routeOf), assets: new AssetStore(), sampling, ended };
+    this.#running.set(sampling.observation, current);
+    this.#publish();
     // An observation that is cut short still gives advice.
-    await setTimeout(durationMs, undefined, { signal, ref: false }).catch(() => undefined);
+    await setTimeout(durationMs, undefined, {
+      signal: AbortSignal.any([signal, ended.signal]),
+      ref: false,
+    }).catch(() => undefined);
     const observedMs = Date.now() - startedAtMs;
-    const isCutShort = signal.aborted;
-    current.isOver = true;
-    this.#bus.publish(SAMPLING, undefined);
+    ended.abort();
+    this.#publish();
     // Without the last batch of a stuck worker the advice is still good.
     await this.#settings.roundTrip().catch(() => undefined);
-    this.#current = undefined;
+    this.#running.delete(sampling.observation);
     const advise: Advise = async (traffic) => {
       const isEnough = traffic.requests + traffic.cachedRequests >= MIN_SAMPLES;
       const files = isEnough ? current.assets.filesOf(traffic.route) : [];
@@ -97,24 +148,13 @@ export class Advisor implements AdviceSource {
       for (; step.done !== true; step = steps.next()) await setImmediate();
       return adviseAssets(step.value, observation, served());
     };
-    try {
-      const advice = {
-        replica,
-        startedAtMs,
-        observedMs,
-        ...(routePrefixes && { isForOneRoute: true as const }),
-        cacheBytes: cacheBytes(),
-        ...(await adviseRoutes(current.store, advise)),
-      };
-      this.#state =
-        kept.advice && !replaces(advice, kept.advice, !isCutShort)
-          ? { advice: kept.advice, latest: advice }
-          : { advice };
-      return advice;
-    } catch (error) {
-      this.#state = kept;
-      throw error;
-    }
+    return {
+      replica,
+      startedAtMs,
+      observedMs,
+      cacheBytes: cacheBytes(),
+      ...(await adviseRoutes(current.store, advise)),
+    };
   }
 }
 

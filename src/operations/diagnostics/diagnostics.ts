@@ -32,7 +32,7 @@ import { remedyOf } from '../../shared/causes/object-problems.js';
 import { slicePortMismatch } from './slice-port-mismatch.js';
 
 /** The result of the last pass of the control plane. */
-interface Served extends PlannedObjects {
+export interface Served extends PlannedObjects {
   readonly configuration: ProxyConfiguration;
 }
 
@@ -69,6 +69,11 @@ export class Diagnostics {
 
   constructor(sources: DiagnosticSources) {
     this.#sources = sources;
+  }
+
+  /** The same diagnostics for a part of what is served. */
+  about(served: Served): Diagnostics {
+    return new Diagnostics({ ...this.#sources, served: () => served });
   }
 
   /** Errors first. */

@@ -42,8 +42,11 @@ export class TailHub implements TailSource {
     });
   }
 
+  /** The streams of namespaces have their own limit, so that they take none from operators. */
   get isFull(): boolean {
-    return this.#streams.size >= MAX_STREAMS;
+    return (
+      [...this.#streams.values()].filter(({ filter }) => filter.namespace === undefined).length >= MAX_STREAMS
+    );
   }
 
   normalisedPath(text: string): string | undefined {

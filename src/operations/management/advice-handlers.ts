@@ -26,7 +26,7 @@ export function adviceHandlers(source: AdviceSource): Record<string, Handler> {
   return {
     '/trickster/advice': () => compactJson(source.state),
     '/trickster/advise': ({ searchParams }) => {
-      const request = requestOf(searchParams, source);
+      const request = parseAdviceRequest(searchParams, source);
       if (typeof request === 'string') return { status: 400, body: `${request}\n` };
       if (source.state.observingUntilMs === undefined) return observe(source, request);
       return {
@@ -37,7 +37,10 @@ export function adviceHandlers(source: AdviceSource): Record<string, Handler> {
   };
 }
 
-function requestOf(parameters: URLSearchParams, source: AdviceSource): AdviceRequest | string {
+export function parseAdviceRequest(
+  parameters: URLSearchParams,
+  source: Pick<AdviceSource, 'routePrefixes'>,
+): AdviceRequest | string {
   const durationMs = parseDuration(parameters.get('for') ?? '10m') ?? 0;
   if (durationMs < 1000 || durationMs > MAX_DURATION_MS)
     return 'The time to observe must be a duration from 1s to 24h, such as 10m.';

@@ -4,7 +4,7 @@ import { type Handler, json, type Reply } from './management-server.js';
 
 export interface CacheView {
   report(request: SurveyRequest): Promise<CacheReport>;
-  inspect(url: string): Promise<AddressReport>;
+  inspect(url: string, namespace?: string): Promise<AddressReport>;
 }
 
 const DEFAULT_ROWS = 10;

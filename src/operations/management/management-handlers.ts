@@ -55,18 +55,22 @@ export function managementHandlers(view: ManagementView): Record<string, Handler
         : { status: 503, body: 'not programmed\n' };
     },
     '/trickster/status': () => json(view.statuses()),
-    '/trickster/explain': ({ searchParams }) => {
-      const request = parseExplainedRequest({
-        method: searchParams.get('method') ?? 'GET',
-        url: searchParams.get('url') ?? '',
-        headers: searchParams.getAll('header'),
-        client: searchParams.get('client') ?? undefined,
-      });
-      if ('mistake' in request) return { status: 400, body: `${request.mistake}\n` };
-      const explained = view.explain(request);
-      return explained ? json(explained) : { status: 503, body: 'not programmed\n' };
-    },
+    '/trickster/explain': explainHandler((request) => view.explain(request)),
     '/trickster/problems': () => json(view.problems()),
+  };
+}
+
+export function explainHandler(explain: ManagementView['explain']): Handler {
+  return ({ searchParams }) => {
+    const request = parseExplainedRequest({
+      method: searchParams.get('method') ?? 'GET',
+      url: searchParams.get('url') ?? '',
+      headers: searchParams.getAll('header'),
+      client: searchParams.get('client') ?? undefined,
+    });
+    if ('mistake' in request) return { status: 400, body: `${request.mistake}\n` };
+    const explained = explain(request);
+    return explained ? json(explained) : { status: 503, body: 'not programmed\n' };
   };
 }
 

@@ -36,19 +36,24 @@ export function tailHandler(source: TailSource, replica: string, isStandalone = 
 }
 
 /** `open` starts the stream and returns the function that closes it. */
-export function tailReply(open: (write: (lines: readonly TailLine[]) => void) => () => void): Reply {
+export function tailReply(
+  open: (write: (lines: readonly TailLine[]) => void, end: () => void) => () => void,
+): Reply {
   const stream = (output: Writable): void => {
     let skipped = 0;
-    const close = open((lines) => {
-      // Nothing is queued for a slow reader. It learns later how much it missed.
-      if (output.writableNeedDrain) {
-        skipped += lines.reduce((sum, line) => sum + ('dropped' in line ? line.dropped : 1), 0);
-        return;
-      }
-      const missed = skipped > 0 ? [{ dropped: skipped, replica: lines[0]?.replica ?? '' }] : [];
-      skipped = 0;
-      output.write([...missed, ...lines].map((line) => `${JSON.stringify(line)}\n`).join(''));
-    });
+    const close = open(
+      (lines) => {
+        // Nothing is queued for a slow reader. It learns later how much it missed.
+        if (output.writableNeedDrain) {
+          skipped += lines.reduce((sum, line) => sum + ('dropped' in line ? line.dropped : 1), 0);
+          return;
+        }
+        const missed = skipped > 0 ? [{ dropped: skipped, replica: lines[0]?.replica ?? '' }] : [];
+        skipped = 0;
+        output.write([...missed, ...lines].map((line) => `${JSON.stringify(line)}\n`).join(''));
+      },
+      () => output.end(),
+    );
     const heartbeat = setInterval(() => output.write('\n'), HEARTBEAT_MS);
     output.once('close', () => {
       clearInterval(heartbeat);

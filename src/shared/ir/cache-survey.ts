@@ -67,6 +67,8 @@ export interface QueryCounts {
 }
 
 export interface SurveyRequest {
+  /** Only the routes of this namespace, and what they have stored. */
+  readonly namespace?: string;
   /** Only this host; with a port, only that one. */
   readonly host?: string;
   /** The maximum number of URLs and hosts in each list. */
@@ -103,11 +105,12 @@ export interface StoredVariant {
   readonly replica?: string;
 }
 
+/** With a namespace, a method reports only on the requests of that namespace's routes. */
 export interface CacheInspector {
   survey(request: SurveyRequest): Promise<CacheOverview>;
-  inspect(url: string): Promise<AddressReport>;
+  inspect(url: string, namespace?: string): Promise<AddressReport>;
   /** Each worker's counts; a reason may appear more than once. */
-  misses(): Promise<readonly MissCount[]>;
+  misses(namespace?: string): Promise<readonly MissCount[]>;
   /** Each worker's counts; a route may appear more than once. */
   queries(): Promise<readonly QueryCounts[]>;
 }

@@ -2,6 +2,8 @@ import type { WafFinding } from './waf-finding.js';
 
 /** Selects requests for the live tail. Every field that is set must match. */
 export interface TailFilter {
+  /** A route of this namespace has served the request. */
+  readonly namespace?: string;
   /** Lower case, without a port. */
   readonly host?: string;
   /** The route's key starts with one of these. */
@@ -40,6 +42,8 @@ export interface TailEntry {
   readonly route?: string;
   /** The rule's name, or else its index. */
   readonly rule?: string;
+  /** The key of the endpoint's upstream. Set only for a filter with a namespace, whose reader may not see every endpoint. */
+  readonly upstream?: string;
   readonly endpoint?: string;
   /** The status word of `X-Trickster-Result`. */
   readonly cache?: string;

@@ -136,7 +136,9 @@ function backendSummary(
     sharing: caching?.sharing,
     nothingStored: caching?.nothingStored,
     ...(id !== undefined && {
-      endpoints: unlessEmpty([...states, ...more]) ?? noEndpoints,
+      endpoints: backend.isForeign
+        ? 'not shown, because they are in another namespace'
+        : (unlessEmpty([...states, ...more]) ?? noEndpoints),
     }),
   };
 }

@@ -16,6 +16,10 @@ export interface GatewayLocator<Flags> {
   /** The flags that say where the gateway is. */
   readonly options: () => readonly Option[];
   readonly connect: (flags: Flags, use: (access: ManagementAccess) => Promise<void>) => Promise<void>;
+  /** `-n` for `explain`, `cache`, `advise` and `tail`, if `connect` can limit them to a namespace. */
+  readonly namespaceOption?: () => Option;
+  /** Replaces `connect` for `status`, which can also select a namespace by itself. */
+  readonly connectStatus?: GatewayLocator<Flags>['connect'];
   /** Explains a request without a gateway. Resolves with false if the flags name no files. */
   readonly explainFiles?: (words: readonly string[], flags: Flags, self: Command) => Promise<boolean>;
 }
@@ -25,12 +29,14 @@ const formats = (description: string, ...choices: readonly string[]): Option =>
   new Option('-o, --output <format>', description).choices(choices).default(choices[0]);
 
 export function addQueryCommands<Flags>(program: Command, locator: GatewayLocator<Flags>): void {
-  const { options, connect } = locator;
+  const { options, connect, connectStatus = connect, namespaceOption } = locator;
   const command = (name: string, description: string): Command =>
     options().reduce(
       (each, option) => each.addOption(option),
       program.command(name).description(description),
     );
+  const namespaced = (name: string, description: string): Command =>
+    namespaceOption ? command(name, description).addOption(namespaceOption()) : command(name, description);
   const print = (flags: Flags, text: (access: ManagementAccess) => Promise<string>): Promise<void> =>
     connect(flags, async (access) => {
       process.stdout.write(await text(access));
@@ -43,13 +49,13 @@ export function addQueryCommands<Flags>(program: Command, locator: GatewayLocato
     .option('--short', 'list only the problems, and count the healthy objects')
     .option('--fail-on-problems', 'exit 1 if anything is BAD')
     .action((kind: string | undefined, flags: Flags & StatusOptions) =>
-      connect(flags, (access) => printStatus(kind, { ...flags, ...access })),
+      connectStatus(flags, (access) => printStatus(kind, { ...flags, ...access })),
     );
   defineExplain(
-    command('explain', 'show the listener, route, rule, policies and backends that a request would reach'),
+    namespaced('explain', 'show the listener, route, rule, policies and backends that a request would reach'),
     locator,
   );
-  command('cache', 'show what is cached, or why a URL is a hit or a miss')
+  namespaced('cache', 'show what is cached, or why a URL is a hit or a miss')
     .argument('[url]', 'an absolute URL, including its query')
     .option('--host <host>', 'only objects of this host')
     .option('--most <n>', 'rows in each list', '10')
@@ -57,7 +63,7 @@ export function addQueryCommands<Flags>(program: Command, locator: GatewayLocato
     .action((url: string | undefined, flags: Flags & CacheOptions) =>
       print(flags, (access) => cacheCommand(url, { ...flags, ...access })),
     );
-  command('advise', 'observe live traffic, and report what a cache policy would save')
+  namespaced('advise', 'observe live traffic, and report what a cache policy would save')
     .argument('[route]', 'only this route or Ingress: [KIND/]NAMESPACE/NAME')
     .option('--for <duration>', 'how long to observe', '10m')
     .addOption(formats('yaml prints only the policies', 'text', 'json', 'yaml'))
@@ -75,7 +81,7 @@ export function addQueryCommands<Flags>(program: Command, locator: GatewayLocato
       print(flags, (access) => tuneWafCommand(policy, { ...flags, ...access })),
   );
   withTailFilters(
-    command('tail', 'stream requests as they finish, with rule, endpoint, cache result and duration'),
+    namespaced('tail', 'stream requests as they finish, with rule, endpoint, cache result and duration'),
   )
     .addOption(formats('output format', 'text', 'json'))
     .action((flags: Flags & TailOptions) =>

@@ -5,13 +5,20 @@ import { CAUSES, isCauseId } from '../../shared/causes/causes.js';
 import { TAIL_ENTRIES_PER_SECOND, type TailEntry } from '../../shared/ir/tail.js';
 import type { WafFinding } from '../../shared/ir/waf-finding.js';
 import { countText, latencyText } from '../../operations/management/api/format.js';
-import { type TailLine, tailLines } from '../../operations/management/api/tail.js';
+import {
+  SAMPLE_ENTRIES,
+  SAMPLE_INTERVAL_MS,
+  type TailLine,
+  tailLines,
+} from '../../operations/management/api/tail.js';
 import { messageOf, OperatorError, usageError } from '../../shared/util/errors.js';
 import { collect } from './command-line.js';
 import { type ManagementAccess, ManagementRefusal, requestManagement } from './query-management.js';
 import { printable } from './terminal-text.js';
 
 export interface TailOptions extends ManagementAccess {
+  /** Of a route that is given by its name alone. */
+  readonly namespace?: string;
   readonly host?: string;
   readonly route?: string;
   readonly status?: readonly string[];
@@ -62,10 +69,7 @@ export async function tailCommand(options: TailOptions, { print, warn }: TailOut
   const explained = new Set<string>();
   try {
     for await (const line of body ? tailLines(body) : []) {
-      if ('dropped' in line)
-        warn(
-          `${line.replica}: ${countText(line.dropped, 'request')} skipped (limit: ${TAIL_ENTRIES_PER_SECOND} per second). Add a filter.`,
-        );
+      if ('dropped' in line) warn(describeSkipped(line));
       else if (!('status' in line)) warn(`${line.replica}: ${line.error}`);
       else if (!print(output === 'json' ? JSON.stringify(line) : describeEntry(line))) return;
       else if (output !== 'json') explainOnce(line, explained, warn);
@@ -80,11 +84,18 @@ export async function tailCommand(options: TailOptions, { print, warn }: TailOut
   throw new OperatorError('ERR_ENVIRONMENT', 'The gateway ended the stream.');
 }
 
+function describeSkipped({ replica, dropped, isSample }: Extract<TailLine, { dropped: number }>): string {
+  const limit = isSample
+    ? `${SAMPLE_ENTRIES} in ${SAMPLE_INTERVAL_MS / 1000} seconds`
+    : `${TAIL_ENTRIES_PER_SECOND} per second`;
+  return `${replica}: ${countText(dropped, 'request')} skipped (limit: ${limit}). Add a filter.`;
+}
+
 function filterParameters(options: TailOptions): URLSearchParams {
   const { host, route = '', status, path, client, user, header, id, slowerThan } = options;
   const filters = {
     host,
-    route: withNamespace(route),
+    route: withNamespace(route, options.namespace),
     status,
     path,
     client,
@@ -158,6 +169,6 @@ function describeFinding({
   };
 }
 
-function withNamespace(route: string): string {
-  return route === '' || route.includes('/') ? route : `default/${route}`;
+function withNamespace(route: string, namespace = 'default'): string {
+  return route === '' || route.includes('/') ? route : `${namespace}/${route}`;
 }

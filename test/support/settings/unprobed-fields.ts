@@ -48,6 +48,7 @@ export const UNPROBED_FIELDS: Readonly<Record<string, Fields>> = {
   TricksterFilter: { '': 'source sourceFrom parameters secrets' },
   AddressPool: { '': 'addresses autoAssign gatewayClassNames', namespaceSelector: SELECTOR },
   CachePurge: { '': 'urls prefixes hosts tags everything soft ttlSecondsAfterFinished' },
+  TricksterQuery: { '': 'command parameters pod ttlSeconds' },
   'class parameters': {
     '': [
       // They decide addresses, attachment and what a route may use.

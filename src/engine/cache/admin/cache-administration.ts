@@ -72,21 +72,22 @@ export class CacheAdministration {
     return builder.build();
   }
 
-  misses(): readonly MissCount[] {
-    return this.#caches.misses.counts();
+  misses(namespace?: string): readonly MissCount[] {
+    return this.#caches.misses.counts(namespace);
   }
 
   queries(): readonly QueryCounts[] {
     return this.#caches.queries?.counts() ?? [];
   }
 
-  inspect(url: string): AddressReport {
+  inspect(url: string, namespace?: string): AddressReport {
     const policies = [...this.#caches.policies()];
     const uris = storedFormsOf(url, policies);
     const nowMs = Date.now();
     const found = this.#stores
       .flatMap((store) => uris.flatMap((uri) => store.variantsOf(uri)))
-      .filter(({ status }) => status !== VARIANT_INDEX_STATUS);
+      .filter(({ status }) => status !== VARIANT_INDEX_STATUS)
+      .filter((response) => namespace === undefined || response.namespace === namespace);
     const series = found.filter(isOfSeries);
     const bytes = series.reduce((sum, { length }) => sum + length, 0);
     // For a URL with a query, lists only the entries for that query, not the others for the same path.
@@ -94,7 +95,7 @@ export class CacheAdministration {
       url,
       policies.filter(({ provider }) => provider === undefined),
     );
-    const [last] = own.flatMap((uri) => this.#caches.misses.of(uri) ?? []);
+    const [last] = own.flatMap((uri) => this.#caches.misses.of(uri, namespace) ?? []);
     const below = [...new Set(this.#stores.flatMap((store) => store.below?.name ?? []))];
     return {
       stored: found.filter((each) => !isOfSeries(each)).map((response) => variantOf(response, nowMs)),
@@ -151,7 +152,8 @@ class SurveyBuilder {
   }
 
   add(entry: StoredEntry): void {
-    const { host } = this.#request;
+    const { host, namespace = entry.namespace } = this.#request;
+    if (entry.namespace !== namespace) return;
     if (host !== undefined && !isOnHost(entry.uri, host)) return;
     const name = entry.uri.split('/', 3)[2] ?? '';
     const sum = this.#hosts.get(name) ?? { objects: 0, bytes: 0, hits: 0 };

@@ -25,32 +25,35 @@ export class MissReasons {
   /** Misses in a row with the same reason. */
   readonly #counts = new Uint32Array(SLOTS);
   readonly #reasons: string[] = Array.from({ length: SLOTS }, () => '');
+  readonly #namespaces: string[] = Array.from({ length: SLOTS }, () => '');
   readonly #uris = Buffer.allocUnsafeSlow(SLOTS * LONGEST);
   readonly #uriEnds = new Int32Array(SLOTS);
 
-  record(uri: string, said: string, atMs: number): void {
+  record(uri: string, said: string, atMs: number, namespace: string): void {
     if (uri.length > LONGEST) return;
     const hash = hashText(uri) | 0;
     const slot = this.#slotOf(hash);
-    const isRepeated = this.#hashes[slot] === hash && this.#reasons[slot] === said;
+    const isRepeated =
+      this.#hashes[slot] === hash && this.#reasons[slot] === said && this.#namespaces[slot] === namespace;
     this.#counts[slot] = isRepeated ? (this.#counts[slot] ?? 0) + 1 : 1;
     this.#hashes[slot] = hash;
     this.#times[slot] = atMs;
     this.#reasons[slot] = said;
+    this.#namespaces[slot] = namespace;
     this.#uriEnds[slot] = latin1Write(this.#uris, uri, slot * LONGEST);
   }
 
-  of(uri: string): MissReason | undefined {
+  of(uri: string, namespace?: string): MissReason | undefined {
     const slot = this.#slotOf(hashText(uri) | 0);
-    const said = this.#reasons[slot] ?? '';
+    const said = this.#isIn(slot, namespace) ? (this.#reasons[slot] ?? '') : '';
     return said !== '' && this.#uriAt(slot) === uri ? { said, atMs: this.#times[slot] ?? 0 } : undefined;
   }
 
   /** Returns the number of misses for each reason, summed over the remembered URIs. */
-  counts(): readonly MissCount[] {
+  counts(namespace?: string): readonly MissCount[] {
     const misses = this.#reasons
       .map((said, slot) => ({ said, slot, count: this.#counts[slot] ?? 0, atMs: this.#times[slot] ?? 0 }))
-      .filter(({ count }) => count > 0)
+      .filter(({ count, slot }) => count > 0 && this.#isIn(slot, namespace))
       .sort((a, b) => b.count - a.count || a.atMs - b.atMs);
     return [...Map.groupBy(misses, ({ said }) => reasonOf(said))].map(([reason, group]) => ({
       reason,
@@ -68,6 +71,10 @@ export class MissReasons {
       if ((this.#times[slot] ?? 0) < (this.#times[oldest] ?? 0)) oldest = slot;
     }
     return oldest;
+  }
+
+  #isIn(slot: number, namespace: string | undefined): boolean {
+    return namespace === undefined || this.#namespaces[slot] === namespace;
   }
 
   #uriAt(slot: number): string {

@@ -282,11 +282,12 @@ export class BodyFill implements ProgressHandler {
   #recordLoss(refusal: CacheReason): void {
     const { request, reason } = this.#fetch;
     const { uri, status } = this.#terms.description;
-    const { misses, record } = request.plan;
+    const { misses, record, namespace } = request.plan;
     misses.record(
       uri,
       `fwd=${reason}; fwd-status=${String(status)}; detail=${refusal}`,
       this.#services.now(),
+      namespace,
     );
     record.recordRefusal(refusal);
   }

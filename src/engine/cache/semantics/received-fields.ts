@@ -76,7 +76,7 @@ export function markMiss(
   missed: MissedRequest,
 ): void {
   const reported = missed.plan.stripper ? withStrippedCookies(result, exchange.request.fields) : result;
-  missed.plan.misses.record(missed.uri, reported.cacheStatus, missed.nowMs);
+  missed.plan.misses.record(missed.uri, reported.cacheStatus, missed.nowMs, missed.plan.namespace);
   addResult(exchange, fields, reported, missed);
 }
 

@@ -16,8 +16,8 @@ import { sampleAsset } from './sample-asset.js';
 import { SampleTap } from './sample-tap.js';
 import { CACHE_HITS } from '../../../shared/telemetry/traffic-counters.js';
 
-/** Undefined ends the observation. */
-export const SAMPLING = new Topic<Sampling | undefined>('sampling', { keepsLast: true });
+/** The running observations. No two of them select the same route. */
+export const SAMPLING = new Topic<readonly Sampling[]>('sampling', { keepsLast: true });
 export const SAMPLE_BATCHES = new Topic<SampleBatch>('sample batches');
 
 const SAMPLE_BATCH_MS = 250;
@@ -30,50 +30,76 @@ const VARYING_HEADERS = ['accept-encoding', 'accept-language', 'user-agent', 'co
 /** A worker's part of `advise`: counts all requests, and sends samples of some to the main thread. */
 export class TrafficSampler implements ExchangeSampler {
   isActive = false;
+  #observations: readonly Observation[] = [];
+
+  constructor(bus: MessageBus) {
+    bus.subscribe(SAMPLING, (samplings) => {
+      const before = this.#observations;
+      this.#observations = samplings.map((sampling) => {
+        const known = before.find((one) => one.sampling.observation === sampling.observation);
+        return known?.update(sampling) ?? new Observation(bus, sampling);
+      });
+      for (const observation of before) if (!this.#observations.includes(observation)) observation.end();
+      this.isActive = samplings.length > 0;
+    });
+  }
+
+  observe(exchange: Exchange): void {
+    const route = exchange.rule?.route ?? '';
+    if (exchange.request.upgrade !== '') return;
+    this.#observations.find(({ sampling }) => isObserved(route, sampling))?.observe(exchange, route);
+  }
+}
+
+class Observation {
+  sampling: Sampling;
   readonly #bus: MessageBus;
-  #sampling: Sampling | undefined;
-  #timer: NodeJS.Timeout | undefined;
+  readonly #timer: NodeJS.Timeout;
+  #isOver = false;
   #samples: TrafficSample[] = [];
   #counts = new Map<string, RouteCount>();
   #assets = new Map<string, AssetSample>();
   readonly #repeats = new Map<number, number>();
 
-  constructor(bus: MessageBus) {
+  constructor(bus: MessageBus, sampling: Sampling) {
     this.#bus = bus;
-    bus.subscribe(SAMPLING, (sampling) => {
-      this.#flush();
-      clearInterval(this.#timer);
-      this.#sampling = sampling;
-      this.isActive = sampling !== undefined;
-      if (sampling) this.#timer = setInterval(this.#flush, SAMPLE_BATCH_MS).unref();
-    });
+    this.sampling = sampling;
+    this.#timer = setInterval(this.#flush, SAMPLE_BATCH_MS).unref();
   }
 
-  observe(exchange: Exchange): void {
-    const sampling = this.#sampling;
-    const route = exchange.rule?.route ?? '';
-    if (!sampling || exchange.request.upgrade !== '' || !isObserved(route, sampling)) return;
-    sampleAsset(exchange, sampling.seed, (key, sample) => {
-      if (this.#sampling?.observation === sampling.observation)
-        this.#assets.set(key, mergeAssetSamples(this.#assets.get(key), sample));
+  update(sampling: Sampling): this {
+    this.#flush();
+    this.sampling = sampling;
+    return this;
+  }
+
+  end(): void {
+    this.#flush();
+    clearInterval(this.#timer);
+    this.#isOver = true;
+  }
+
+  observe(exchange: Exchange, route: string): void {
+    sampleAsset(exchange, this.sampling.seed, (key, sample) => {
+      this.#assets.set(key, mergeAssetSamples(this.#assets.get(key), sample));
     });
     if (exchange.backend?.policy?.handler === 'proxycache') this.#countCached(exchange, route);
     else {
       this.#countOf(route).requests++;
-      this.#sample(exchange, route, sampling);
+      this.#sample(exchange, route);
     }
   }
 
   #countCached(exchange: Exchange, route: string): void {
     exchange.atEnd(() => {
-      if (!this.isActive) return;
       const count = this.#countOf(route);
       count.cachedRequests++;
       if (CACHE_HITS.some((status) => status !== 'rhit' && status === exchange.cacheResult)) count.hits++;
     });
   }
 
-  #sample(exchange: Exchange, route: string, { seed, urlRate, requestRate, observation }: Sampling): void {
+  #sample(exchange: Exchange, route: string): void {
+    const { seed, urlRate, requestRate } = this.sampling;
     const { target, tracking, names } = splitTracking(exchange.originalPath);
     const urlHash = hashText(target, hashText(exchange.originalAuthority, seed));
     const urlLot = urlHash / 2 ** 32;
@@ -91,8 +117,7 @@ export class TrafficSampler implements ExchangeSampler {
       trackingNames: names,
     };
     exchange.tap = new SampleTap(exchange, selection, seed, (sample) => {
-      if (this.#sampling?.observation === observation && this.#samples.push(sample) >= MAX_BATCH_SAMPLES)
-        this.#flush();
+      if (this.#samples.push(sample) >= MAX_BATCH_SAMPLES) this.#flush();
     });
   }
 
@@ -115,9 +140,9 @@ export class TrafficSampler implements ExchangeSampler {
   }
 
   readonly #flush = (): void => {
-    if (!this.#sampling || this.#counts.size + this.#samples.length + this.#assets.size === 0) return;
+    if (this.#isOver || this.#counts.size + this.#samples.length + this.#assets.size === 0) return;
     this.#bus.publish(SAMPLE_BATCHES, {
-      observation: this.#sampling.observation,
+      observation: this.sampling.observation,
       samples: this.#samples,
       counts: this.#counts,
       assets: this.#assets,

@@ -30,26 +30,34 @@ export class RequestTail {
   /** While this is false, callers skip {@link add}. */
   isActive = false;
   readonly #bus: MessageBus;
-  #streams: ReadonlyMap<number, readonly RequestTest[]> = new Map();
+  #streams: readonly {
+    readonly stream: number;
+    readonly tests: readonly RequestTest[];
+    readonly describe: typeof entryOf;
+  }[] = [];
   readonly #batches = new Map<number, { readonly entries: TailEntry[]; dropped: number }>();
 
   constructor(bus: MessageBus) {
     this.#bus = bus;
     bus.subscribe(TAIL_STREAMS, (streams) => {
-      this.#streams = new Map(Array.from(streams, ([stream, filter]) => [stream, compileTailFilter(filter)]));
+      this.#streams = Array.from(streams, ([stream, filter]) => ({
+        stream,
+        tests: compileTailFilter(filter),
+        describe: filter.namespace === undefined ? entryOf : entryWithUpstream,
+      }));
       this.isActive = streams.size > 0;
     });
   }
 
   /** `status` is the one that metrics count the request under. */
   add(record: ExchangeRecord, status: number): void {
-    for (const [stream, tests] of this.#streams)
-      if (tests.every((passes) => passes(record, status))) this.#push(stream, () => entryOf(record, status));
+    for (const { stream, tests, describe } of this.#streams)
+      if (tests.every((passes) => passes(record, status))) this.#push(stream, () => describe(record, status));
   }
 
   /** For a connection or stream that the gateway has closed. It has no host, route or status, so it matches no filter. */
   addClose(cause: CauseId, peer: CausePeer | undefined, detail: string): void {
-    for (const [stream, tests] of this.#streams)
+    for (const { stream, tests } of this.#streams)
       if (tests.length === 0) this.#push(stream, () => entryOfClose(cause, peer, detail));
   }
 
@@ -91,6 +99,10 @@ function entryOf(record: ExchangeRecord, status: number): TailEntry {
     ...(record.checks?.finding && { waf: record.checks.finding }),
     ...(wouldDeny && { wouldDeny }),
   };
+}
+
+function entryWithUpstream(record: ExchangeRecord, status: number): TailEntry {
+  return { ...entryOf(record, status), upstream: record.backend?.upstream?.key ?? '' };
 }
 
 function correlationOf(record: ExchangeRecord): Pick<TailEntry, 'backendMs' | 'requestId' | 'traceId'> {

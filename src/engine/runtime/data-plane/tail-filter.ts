@@ -13,6 +13,7 @@ export type RequestTest = (record: ExchangeRecord, status: number) => boolean;
 export function compileTailFilter(filter: TailFilter): readonly RequestTest[] {
   const { host, routePrefixes, statuses, path, client, user, headers = [], requestId, slowerThanMs } = filter;
   const tests: RequestTest[] = [];
+  if (filter.namespace !== undefined) tests.push(({ rule }) => rule?.namespace === filter.namespace);
   if (statuses)
     tests.push((_record, status) => statuses.some(([first, last]) => status >= first && status <= last));
   if (slowerThanMs !== undefined) tests.push(({ startedAt, endedAt }) => endedAt - startedAt > slowerThanMs);

@@ -62,9 +62,11 @@ export const PURGE = new ThreadMethod<PurgeRequest, number>('purge');
 /** Also called on only one worker. */
 export const SURVEY = new ThreadMethod<SurveyRequest, CacheSurvey>('survey');
 /** Inspects one URL. Each worker knows only its own requests. */
-export const INSPECT = new ThreadMethod<string, AddressReport>('inspect');
+export const INSPECT = new ThreadMethod<{ url: string; namespace: string | undefined }, AddressReport>(
+  'inspect',
+);
 /** Why this worker's recent requests missed the cache. */
-export const MISSES = new ThreadMethod<undefined, readonly MissCount[]>('misses');
+export const MISSES = new ThreadMethod<string | undefined, readonly MissCount[]>('misses');
 export const QUERIES = new ThreadMethod<undefined, readonly QueryCounts[]>('queries');
 /** Passes a connection to the second tier of a cache. */
 export const CONNECT_TIER = new ThreadMethod<TierConnection & { readonly cache: string }, undefined>(

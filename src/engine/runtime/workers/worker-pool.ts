@@ -179,12 +179,12 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
   async survey(request: SurveyRequest): Promise<CacheOverview> {
     return {
       ...(await this.#callOneWorker(SURVEY, request)),
-      routes: routeHitsOf(this).slice(0, request.most),
+      routes: routeHitsOf(this, request.namespace).slice(0, request.most),
     };
   }
 
-  async misses(): Promise<readonly MissCount[]> {
-    return (await Promise.allSettled(this.callEach(MISSES, undefined))).flatMap(fulfilled).flat();
+  async misses(namespace?: string): Promise<readonly MissCount[]> {
+    return (await Promise.allSettled(this.callEach(MISSES, namespace))).flatMap(fulfilled).flat();
   }
 
   /** Returns one promise for each worker, so that a slow or lost worker does not delay the results of the others. */
@@ -201,8 +201,8 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
     return (await Promise.allSettled(this.callEach(QUERIES, undefined))).flatMap(fulfilled).flat();
   }
 
-  async inspect(url: string): Promise<AddressReport> {
-    const reports = (await Promise.allSettled(this.callEach(INSPECT, url))).flatMap(fulfilled);
+  async inspect(url: string, namespace?: string): Promise<AddressReport> {
+    const reports = (await Promise.allSettled(this.callEach(INSPECT, { url, namespace }))).flatMap(fulfilled);
     const [last] = reports.flatMap((report) => report.last ?? []).sort((a, b) => b.atMs - a.atMs);
     return { stored: [], ...reports[0], ...(last && { last }) };
   }

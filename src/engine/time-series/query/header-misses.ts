@@ -31,6 +31,7 @@ export class HeaderMisses {
     const names = [...new Set([...hashes.keys(), ...before.keys()])]
       .filter((name) => hashes.get(name) !== before.get(name))
       .slice(0, MAX_NAMED);
-    if (names.length > 0) plan.misses.record(uri, `fwd=vary-miss; detail=header-${names.join(',')}`, nowMs);
+    if (names.length > 0)
+      plan.misses.record(uri, `fwd=vary-miss; detail=header-${names.join(',')}`, nowMs, plan.namespace);
   }
 }

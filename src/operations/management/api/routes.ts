@@ -91,6 +91,8 @@ export interface BackendView {
   /** Of the rule's requests at present, 0 to 1. */
   readonly share: number;
   readonly isStandby?: true;
+  /** Set for a team if the backend is in another namespace. Its endpoints and policies are then left out. */
+  readonly isForeign?: true;
   readonly refusal?: string;
   /** The name of the cache, if responses are cached. */
   readonly cache?: string;

@@ -3,10 +3,21 @@ import type { TailEntry, TailFilter } from '../../../shared/ir/tail.js';
 /** One line of `/trickster/tail`, which is newline-delimited JSON. Empty lines keep the connection alive. */
 export type TailLine =
   | (TailEntry & { readonly replica: string; readonly isStandalone?: true })
-  /** Matching requests that were left out because of the rate limit or a slow reader. */
-  | { readonly dropped: number; readonly replica: string }
+  /** Matching requests that were left out because of the rate limit or a slow reader, or that a team's sample lacks. */
+  | { readonly dropped: number; readonly replica: string; readonly isSample?: true }
   /** From the kubectl plugin: the stream of one replica has ended. */
   | { readonly error: string; readonly replica: string };
+
+/** What a replica writes into the status of a TricksterQuery for `tail`. Each batch replaces the one before. */
+export interface TailBatch {
+  readonly entries: readonly TailEntry[];
+  /** All matching requests since the tail began, including those that no batch shows. */
+  readonly matched: number;
+}
+
+/** A team's tail shows so many requests in each interval, for each replica. */
+export const SAMPLE_ENTRIES = 50;
+export const SAMPLE_INTERVAL_MS = 2_000;
 
 /** A line is under 4 KiB, because the gateway truncates long paths. */
 const MAX_LINE_LENGTH = 64 * 1024;

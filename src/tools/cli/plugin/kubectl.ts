@@ -2,6 +2,7 @@ import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 
 import { OperatorError } from '../../../shared/util/errors.js';
@@ -48,6 +49,29 @@ export class Kubectl {
     return (this.#firstCall = run());
   }
 
+  /** Yields the lines of a command that streams, until `signal` aborts. Throws ERR_ENVIRONMENT with kubectl's message. */
+  async *lines(words: readonly string[], signal: AbortSignal): AsyncGenerator<string> {
+    const call = this.#start(words);
+    try {
+      for await (const line of createInterface({ input: call.child.stdout, signal })) {
+        call.stopWaiting();
+        yield line;
+      }
+      if (signal.aborted) return;
+      const message = await call.ended;
+      if (call.child.exitCode !== 0) throw failure(words, message);
+    } finally {
+      call.kill();
+    }
+  }
+
+  /** Starts a command that may outlive this process, and ignores its result. */
+  detach(words: readonly string[]): void {
+    spawn('kubectl', [...this.#flags, ...words], { stdio: 'ignore', detached: true })
+      .on('error', () => undefined)
+      .unref();
+  }
+
   /** Forwards a free loopback port to a pod. Rejects with kubectl's message. */
   portForward(namespace: string, pod: string, port: number): Promise<PortForward> {
     const call = this.#start([
@@ -83,8 +107,7 @@ export class Kubectl {
     const chunks: Buffer[] = [];
     child.stdout.on('data', (chunk: Buffer) => chunks.push(chunk));
     const message = await ended;
-    if (child.exitCode !== 0)
-      throw new OperatorError('ERR_ENVIRONMENT', `kubectl ${words[0] ?? ''} failed: ${message}`);
+    if (child.exitCode !== 0) throw failure(words, message);
     return JSON.parse(Buffer.concat(chunks).toString());
   }
 
@@ -110,6 +133,10 @@ export class Kubectl {
     });
     return call;
   }
+}
+
+function failure(words: readonly string[], message: string): OperatorError {
+  return new OperatorError('ERR_ENVIRONMENT', `kubectl ${words[0] ?? ''} failed: ${message}`);
 }
 
 /** One kubectl process. Prompts on its standard error are shown to the user, and errors are kept for the caller. */

@@ -33,7 +33,7 @@ export interface LiveCluster {
 }
 
 /** These do not affect how a request is routed, and EndpointSlices are the largest list. */
-const SKIPPED: ReadonlySet<Kind> = new Set(['EndpointSlice', 'CachePurge']);
+const SKIPPED: ReadonlySet<Kind> = new Set(['EndpointSlice', 'CachePurge', 'TricksterQuery']);
 /** Helm's release records are large, and no route refers to them. */
 const SECRET_SELECTOR = '--field-selector=type!=helm.sh/release.v1';
 const CONFIG_KEY = 'trickster-gateway.yaml';

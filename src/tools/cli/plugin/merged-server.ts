@@ -40,7 +40,7 @@ import { mergeCertificates, mergeExplanations, mergeRouteDetails, mergeStatuses 
 import { mergedTail } from './merged-tail.js';
 import type { Replicas } from './pod-forwards.js';
 import { ReplicaQueries } from './replica-queries.js';
-import type { Failure, Responses } from './replica-responses.js';
+import type { Failure, Responses, Results } from './replica-responses.js';
 
 /**
  * A management port on loopback whose routes query all replicas and merge the results. The commands and the dashboard
@@ -51,24 +51,8 @@ export function serveMerged(
   port: number,
   warn: (line: string) => void,
 ): Promise<ManagementServer> {
-  const warned = new Set<string>();
   const queries = new ReplicaQueries(replicas);
-  const merged =
-    <T>(merge: (responses: Responses<T>, failures: readonly Failure[], url: URL) => unknown): Handler =>
-    async (url) => {
-      const results = await queries.all<T>(url);
-      const [first, ...others] = results.filter((result) => 'value' in result);
-      const failures = results.filter((result) => 'error' in result);
-      if (!first) return failureReply(failures);
-      for (const { name, error } of failures.filter((each) => !warned.has(each.name))) {
-        warned.add(name);
-        warn(`Warning: the results do not include ${name}: ${error}`);
-      }
-      return compactJson(merge([first, ...others], failures, url));
-    };
-  const cache = merged<CacheReport>((responses, _, { searchParams }) =>
-    mergeCacheReports(responses, Number(searchParams.get('most') ?? 10)),
-  );
+  const merged = merging((url) => queries.all(url), warn);
   const routes = merged<readonly RouteSummary[]>(([{ value }]) => value);
   const handlers: Record<string, Handler> = {
     '/trickster/overview': merged(mergeOverviews),
@@ -78,8 +62,7 @@ export function serveMerged(
     '/trickster/explain': merged(mergeExplanations),
     '/trickster/routes': (url, caller) =>
       (url.searchParams.has('id') ? merged<RouteDetail>(mergeRouteDetails) : routes)(url, caller),
-    '/trickster/cache': (url, caller) =>
-      (url.searchParams.has('url') ? merged<AddressReport>(mergeAddressReports) : cache)(url, caller),
+    '/trickster/cache': mergedCache(merged),
     '/trickster/waf': merged<readonly WafEvent[]>((responses) =>
       responses
         .flatMap(({ value }) => value)
@@ -101,8 +84,41 @@ export function serveMerged(
   return ManagementServer.listen({ address: '127.0.0.1', port, handlers });
 }
 
+/** Makes a handler from a function that merges the responses of the replicas. */
+type Merging = <T>(
+  merge: (responses: Responses<T>, failures: readonly Failure[], url: URL) => unknown,
+) => Handler;
+
+export function merging(
+  queryAll: (url: URL) => Promise<Results<unknown>>,
+  warn: (line: string) => void,
+): Merging {
+  const warned = new Set<string>();
+  return <T>(merge: (responses: Responses<T>, failures: readonly Failure[], url: URL) => unknown): Handler =>
+    async (url) => {
+      // The gateway wrote the JSON from the same type.
+      const results = (await queryAll(url)) as Results<T>;
+      const [first, ...others] = results.filter((result) => 'value' in result);
+      const failures = results.filter((result) => 'error' in result);
+      if (!first) return failureReply(failures);
+      for (const { name, error } of failures.filter((each) => !warned.has(each.name))) {
+        warned.add(name);
+        warn(`Warning: the results do not include ${name}: ${error}`);
+      }
+      return compactJson(merge([first, ...others], failures, url));
+    };
+}
+
+export function mergedCache(merged: Merging): Handler {
+  const survey = merged<CacheReport>((responses, _, { searchParams }) =>
+    mergeCacheReports(responses, Number(searchParams.get('most') ?? 10)),
+  );
+  return (url, caller) =>
+    (url.searchParams.has('url') ? merged<AddressReport>(mergeAddressReports) : survey)(url, caller);
+}
+
 /** A refusal, such as that of an invalid parameter, is passed on as it is. */
-function failureReply(failures: readonly Failure[]): Reply {
+export function failureReply(failures: readonly Failure[]): Reply {
   const refusal = failures.find(({ status }) => status !== undefined);
   if (refusal?.status !== undefined) return { status: refusal.status, body: `${refusal.error}\n` };
   return {

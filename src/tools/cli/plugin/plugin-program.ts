@@ -3,10 +3,11 @@ import { once } from 'node:events';
 import { constants } from 'node:os';
 import { buffer } from 'node:stream/consumers';
 
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 
 import { DASHBOARD_PATH } from '../../../operations/management/dashboard-files.js';
 import { tolerateLostOutput } from '../../../shared/telemetry/standard-output.js';
+import { OperatorError, usageError } from '../../../shared/util/errors.js';
 import { productVersion } from '../../../shared/util/version.js';
 import { clusterOptions, runCommandLine, toPort, withClusterOptions } from '../command-line.js';
 import { addCompare } from '../compare/definition.js';
@@ -14,13 +15,17 @@ import type { DiffOptions } from '../diff-command.js';
 import { withDiffFlags } from '../diff-flags.js';
 import { addQueryCommands, purgeDefinition } from '../operator-commands.js';
 import { describePurges, purgeAt, type PurgeFlags, purgeRequestOf } from '../purge-command.js';
-import { readToken } from '../query-management.js';
+import { type ManagementAccess, ManagementRefusal, readToken } from '../query-management.js';
 import { Kubectl, type KubectlFlags } from './kubectl.js';
 import { serveMerged } from './merged-server.js';
-import { PodForwards, olderVersionWarnings, type PodFlags } from './pod-forwards.js';
+import { NOT_FROM_GATEWAY, serveNamespace } from './namespace-server.js';
+import { PodForwards, olderVersionWarnings, type PodFlags, PodsForbidden } from './pod-forwards.js';
 import { purgeByResource } from './purge-by-resource.js';
+import { TricksterQueries } from './trickster-queries.js';
 
 type ClusterFlags = KubectlFlags & PodFlags;
+type QueryFlags = ClusterFlags & { readonly namespace?: string; readonly allNamespaces?: boolean };
+type Use = (access: ManagementAccess) => Promise<void>;
 
 /** Resolves with the exit status. Never rejects. */
 export async function runPlugin(argv: readonly string[]): Promise<number> {
@@ -44,9 +49,16 @@ export function createPlugin(exit: (code: number) => void = () => undefined): Co
     .version(productVersion())
     .exitOverride()
     .showHelpAfterError('Add --help for the usage.');
-  addQueryCommands<ClusterFlags>(program, {
+  addQueryCommands<QueryFlags>(program, {
     options: clusterOptions,
-    connect: (flags, use) => withMergedPort(flags, 0, (mgmt) => use({ mgmt })),
+    namespaceOption: () =>
+      new Option(
+        '-n, --namespace <namespace>',
+        'only the routes of this namespace; needs no rights outside it',
+      ),
+    connect: (flags, use) =>
+      flags.namespace === undefined ? asOperator(flags, use) : withQueries(flags, flags.namespace, use),
+    connectStatus,
   });
   withClusterOptions(purgeDefinition(program))
     .option(
@@ -87,6 +99,37 @@ function addDiff(program: Command, exit: (code: number) => void): void {
       process.stdout.write(text);
       exit(exitCode);
     });
+}
+
+function asOperator(flags: ClusterFlags, use: Use): Promise<void> {
+  return withMergedPort(flags, 0, (mgmt) => use({ mgmt }));
+}
+
+/** For operators, `status -n` also shows the problems that concern all namespaces. */
+async function connectStatus(flags: QueryFlags, use: Use): Promise<void> {
+  const { namespace, allNamespaces = false } = flags;
+  await asOperator(flags, use).catch((error: unknown) => {
+    if (!(error instanceof PodsForbidden) || namespace === undefined || allNamespaces) throw error;
+    return withQueries(flags, namespace, use);
+  });
+}
+
+async function withQueries(flags: ClusterFlags, namespace: string, use: Use): Promise<void> {
+  if (!/^[a-z\d-]{1,63}$/.test(namespace))
+    throw usageError(`--namespace: ${JSON.stringify(namespace)} is not the name of a namespace`);
+  const queries = new TricksterQueries(new Kubectl(flags), { namespace, pod: flags.pod });
+  const server = await serveNamespace(queries, (line) => process.stderr.write(`${line}\n`));
+  process.once('exit', queries.close);
+  try {
+    await use({ mgmt: `http://127.0.0.1:${server.port}` });
+  } catch (error) {
+    const isLocal = error instanceof ManagementRefusal && error.status === NOT_FROM_GATEWAY;
+    throw isLocal ? new OperatorError('ERR_ENVIRONMENT', error.reason) : error;
+  } finally {
+    process.off('exit', queries.close);
+    queries.close();
+    await server.close();
+  }
 }
 
 /** Calls `use` with the URL of a local management port that merges the replicas. */

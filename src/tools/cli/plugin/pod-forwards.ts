@@ -24,6 +24,15 @@ const REFRESH_MS = 5_000;
 /** Each pod takes a kubectl process. */
 const MAX_PODS = 50;
 
+/** The user may not list the gateway's pods or forward their ports. */
+export class PodsForbidden extends OperatorError {
+  constructor(cause: unknown) {
+    const hint =
+      'With rights in only one namespace, add -n NAMESPACE to status, explain, tail, cache or advise.';
+    super('ERR_ENVIRONMENT', `${messageOf(cause)}\n${hint}`, { cause });
+  }
+}
+
 /** Keeps a port forward to each gateway pod, and follows pods as they come and go. */
 export class PodForwards implements Replicas {
   readonly #kubectl: Kubectl;
@@ -39,6 +48,12 @@ export class PodForwards implements Replicas {
 
   /** Rejects with ERR_ENVIRONMENT if no pod can be reached. */
   async start(): Promise<void> {
+    await this.#start().catch((error: unknown) => {
+      throw messageOf(error).includes(' is forbidden') ? new PodsForbidden(error) : error;
+    });
+  }
+
+  async #start(): Promise<void> {
     await this.#refresh();
     const { gatewayNamespace, selector, pod } = this.#flags;
     if (this.#replicas.size === 0) {

@@ -12,3 +12,5 @@ export interface Failure {
   /** Set if the replica responded with this error status. */
   readonly status?: number;
 }
+
+export type Results<T> = readonly (Response<T> | Failure)[];

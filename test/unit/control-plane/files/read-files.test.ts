@@ -318,7 +318,7 @@ describe('readFiles', () => {
         name: 'a kind that the group does not have',
         text: 'apiVersion: trickstercache.org/v1alpha1\nkind: Something\n',
         want: [
-          'a.yaml:2: Something: kind must be one of TricksterCachePolicy, TricksterTrafficPolicy, TricksterFilter, AddressPool, CachePurge, not Something',
+          'a.yaml:2: Something: kind must be one of TricksterCachePolicy, TricksterTrafficPolicy, TricksterFilter, AddressPool, CachePurge, TricksterQuery, not Something',
         ],
       },
       {

@@ -6,8 +6,8 @@ describe('MissReasons', () => {
   it('keeps counting a URI that recurs among many others, and evicts the old ones', () => {
     const misses = new MissReasons();
     for (let n = 0; n < 20_000; n++) {
-      misses.record(`http://shop.test/${n}`, 'fwd=uri-miss', n);
-      if (n % 100 === 0) misses.record('http://shop.test/cart', 'fwd=uri-miss; detail=private', n);
+      misses.record(`http://shop.test/${n}`, 'fwd=uri-miss', n, 'shop');
+      if (n % 100 === 0) misses.record('http://shop.test/cart', 'fwd=uri-miss; detail=private', n, 'shop');
     }
     expect(misses.counts()[0]).to.deep.equal({
       reason: 'private',

@@ -1,0 +1,260 @@
+/**
+ * What the users of one namespace may see. Every response to a TricksterQuery is built here, from a list of fields: a field
+ * that is added to a report stays hidden until it is listed.
+ */
+import type { HeldStatus } from '../../control-plane/status/status-store.js';
+import { parseObjectKey } from '../../shared/formats/object-keys.js';
+import type { AddressReport, SurveyRequest } from '../../shared/ir/cache-survey.js';
+import type { TailEntry, TailFilter } from '../../shared/ir/tail.js';
+import type { WafFinding } from '../../shared/ir/waf-finding.js';
+import { defined } from '../../shared/util/collections/collections.js';
+import { isRecord } from '../../shared/util/is-record.js';
+import type { Diagnostics, Served } from '../diagnostics/diagnostics.js';
+import { type ExplainedRequest, explainRequest } from '../diagnostics/explain.js';
+import { routeKeyPrefixes } from '../diagnostics/object-ids.js';
+import type { AdviceRequest } from '../management/advice-handlers.js';
+import type { Advice } from '../management/api/advice.js';
+import type { CacheReport } from '../management/api/cache.js';
+import type { Problem } from '../management/api/overview.js';
+import type { BackendView, ExplainedResponse, Explanation, RuleView } from '../management/api/routes.js';
+import type { CacheView } from '../management/cache-handler.js';
+import { ForeignNames } from './foreign-names.js';
+import { servedIn } from './served-in.js';
+
+/** What operators see. */
+export interface OperatorView {
+  readonly diagnostics: Pick<Diagnostics, 'about'>;
+  readonly statuses: () => readonly HeldStatus[];
+  readonly cache: CacheView;
+}
+
+export class NamespaceView {
+  readonly #namespace: string;
+  readonly #all: OperatorView;
+  readonly #served: Served;
+  readonly #own: Served;
+  readonly #names: ForeignNames;
+
+  constructor(namespace: string, all: OperatorView, served: Served) {
+    this.#namespace = namespace;
+    this.#all = all;
+    this.#served = served;
+    this.#own = servedIn(namespace, served);
+    this.#names = new ForeignNames(namespace, served.cluster, this.#own);
+  }
+
+  /** Whether this installation serves any object of the namespace. */
+  get isServed(): boolean {
+    return this.#own.statuses.length > 0;
+  }
+
+  statuses(): readonly HeldStatus[] {
+    return this.#all
+      .statuses()
+      .filter(({ object }) => object.namespace === this.#namespace)
+      .map((held) => ({ ...held, status: this.#status(held.status) }));
+  }
+
+  problems(): readonly Problem[] {
+    return this.#problems(this.#all.diagnostics.about(this.#own).problems());
+  }
+
+  /** Only the namespace's routes are matched, so a URL that they do not match reveals nothing about who serves it. */
+  explain(request: ExplainedRequest): Explanation {
+    const { problem, problems = [], answers } = this.#all.diagnostics.about(this.#own).explain(request) ?? {};
+    const unmatched = (text: string, all: readonly Problem[]): Explanation => {
+      const own = this.#problems([...new Set(all)]);
+      return { problem: this.#names.mask(text), ...(own.length > 0 && { problems: own }) };
+    };
+    if (!answers) return unmatched(problem ?? '', problems);
+    if (!answers.some(({ routeId }) => this.#isOwn(routeId)))
+      return unmatched(
+        `No route in namespace ${this.#namespace} matches the request.`,
+        answers.flatMap((answer) => answer.problems ?? []),
+      );
+    const actual: Explanation = explainRequest(this.#served.configuration, request);
+    return {
+      answers: answers.flatMap((answer, index) => {
+        if (!this.#isOwn(answer.routeId)) return [];
+        const winner = actual.answers?.[index]?.routeId;
+        return winner === answer.routeId ? this.#answer(answer) : this.#outranked(answer);
+      }),
+    };
+  }
+
+  /** The tiers are left out, because their figures count all namespaces. */
+  async cacheReport(request: SurveyRequest): Promise<CacheReport> {
+    const { total, hosts, largest, hottest, routes, misses, series } = await this.#all.cache.report({
+      ...request,
+      namespace: this.#namespace,
+    });
+    const ownSeries = series.filter(({ route }) => this.#isOwn(route));
+    return { total, hosts, largest, hottest, routes, series: ownSeries, tiers: [], misses };
+  }
+
+  async inspect(url: string): Promise<AddressReport> {
+    const { stored, series, below, last } = await this.#all.cache.inspect(url, this.#namespace);
+    return { stored, ...defined({ series, below, last }) };
+  }
+
+  /** For `[[KIND/]NAMESPACE/]NAME`. Undefined for a route of another namespace. */
+  routePrefixes(route: string): readonly string[] | undefined {
+    const prefixes = routeKeyPrefixes(route.includes('/') ? route : `${this.#namespace}/${route}`);
+    return prefixes?.every((prefix) => this.#isOwn(prefix)) ? prefixes : undefined;
+  }
+
+  tailFilter(filter: TailFilter): TailFilter {
+    return { ...filter, namespace: this.#namespace };
+  }
+
+  tailEntry(entry: TailEntry): TailEntry {
+    const { atMs, client, method, host, path, status, durationMs, backendMs, bytes } = entry;
+    const { requestId, traceId, route, rule, endpoint, cache, grpcStatus, cause, error, waf, wouldDeny } =
+      entry;
+    const isForeign = endpoint !== undefined && !this.#isOwn(entry.upstream);
+    return {
+      ...{ atMs, client, method, host, path, status, durationMs, bytes },
+      ...defined({ backendMs, requestId, traceId, route, rule, cache, grpcStatus, cause }),
+      ...(!isForeign &&
+        defined({
+          endpoint,
+          error: error && this.#names.guard(error, [client, endpoint?.replace(/:\d+$/, '')]),
+        })),
+      ...defined({ waf: waf && this.#finding(waf), wouldDeny: wouldDeny?.map(this.#mask) }),
+    };
+  }
+
+  adviceRequest({ durationMs, routePrefixes }: AdviceRequest): AdviceRequest {
+    const all = ['HTTPRoute', 'GRPCRoute'].map((kind) => `${kind}/${this.#namespace}/`);
+    return { durationMs, routePrefixes: routePrefixes ?? all };
+  }
+
+  advice({ replica, startedAtMs, observedMs, cacheBytes, routes, omittedRoutes }: Advice): Advice {
+    const own = routes.filter(({ route }) => this.#isOwn(route));
+    return { replica, startedAtMs, observedMs, cacheBytes, routes: own, ...defined({ omittedRoutes }) };
+  }
+
+  #isOwn(id: string | undefined): boolean {
+    return parseObjectKey(id ?? '').namespace === this.#namespace;
+  }
+
+  readonly #mask = (text: string): string => this.#names.mask(text);
+
+  /** The status of a policy lists the Gateways that use its target, which a ReferenceGrant can open to other teams. */
+  #status(status: HeldStatus['status']): HeldStatus['status'] {
+    const isShown = (entry: unknown): boolean => {
+      const ref = isRecord(entry) && isRecord(entry['ancestorRef']) ? entry['ancestorRef'] : {};
+      return !this.#names.hasName(`${String(ref['namespace'])}/${String(ref['name'])}`);
+    };
+    const shown = (key: string, value: unknown): unknown => {
+      if (key === 'ancestors' && Array.isArray(value)) return value.filter(isShown);
+      return key === 'message' && typeof value === 'string' ? this.#mask(value) : value;
+    };
+    // The copy has the shape of the original.
+    return JSON.parse(JSON.stringify(status, shown)) as HeldStatus['status'];
+  }
+
+  #problems(problems: readonly Problem[]): readonly Problem[] {
+    return problems.flatMap((problem): readonly Problem[] => {
+      const { severity, subject, cause, fix, id, field, effect, atMs, isCondition, condition } = problem;
+      const routes = problem.routes?.filter((route) => this.#isOwn(route));
+      if (!this.#isOwn(subject)) return routes?.length ? [this.#backendProblem(problem, routes)] : [];
+      // A problem with an id is about the object's own fields. Others can quote a policy of its Gateway.
+      const shown = id === undefined ? this.#names.guard(cause) : this.#mask(cause);
+      const details = defined({ id, field, effect, atMs, routes, isCondition, condition });
+      return [{ severity, subject, cause: shown, fix: this.#mask(fix), ...details }];
+    });
+  }
+
+  #backendProblem({ severity, subject }: Problem, routes: readonly string[]): Problem {
+    return {
+      severity,
+      subject: this.#mask(subject),
+      cause: 'The backend is in another namespace, and has missing or failing endpoints.',
+      fix: "Ask the backend's owners to check its endpoints.",
+      routes,
+    };
+  }
+
+  #outranked({ entrances }: ExplainedResponse): ExplainedResponse {
+    return {
+      summary: `A route in namespace ${this.#namespace} matches the request, but one in another namespace takes precedence.`,
+      entrances: entrances.filter(({ name }) => !this.#names.hasName(name)),
+    };
+  }
+
+  #answer({
+    summary,
+    entrances,
+    routeId,
+    rule,
+    client,
+    problems,
+    backends,
+  }: ExplainedResponse): ExplainedResponse {
+    return {
+      summary: this.#mask(summary),
+      entrances: entrances.filter(({ name }) => !this.#names.hasName(name)),
+      ...defined({
+        routeId,
+        rule: rule && this.#rule(rule),
+        client: client?.map(({ policy, control, verdict, location }) => ({
+          ...{ policy: this.#mask(policy), control, verdict },
+          ...defined({ location }),
+        })),
+        problems: problems && this.#problems(problems),
+        backends: backends?.map(({ cached, query, sharing, nothingStored }) => ({
+          cached,
+          ...defined({ query, sharing, nothingStored }),
+        })),
+      }),
+    };
+  }
+
+  #rule(rule: RuleView): RuleView {
+    const { index, name, matches, controls, filters, steps, settings, policies, refusal, failover } = rule;
+    return {
+      ...{ index, matches, filters, policies },
+      ...defined({
+        name,
+        settings,
+        controls: controls?.map(this.#mask),
+        steps: steps?.map(this.#mask),
+        refusal: refusal && this.#refusal(refusal),
+        failover: failover && this.#mask(failover),
+      }),
+      backends: rule.backends.map((backend) => this.#backend(backend)),
+    };
+  }
+
+  /** A ReferenceGrant permits sending requests to a Service, but not reading its endpoints. */
+  #backend({
+    id,
+    share,
+    isStandby,
+    refusal,
+    cache,
+    policies,
+    endpointCount,
+    endpoints,
+  }: BackendView): BackendView {
+    const isForeign = id !== undefined && !this.#isOwn(id);
+    return {
+      share,
+      ...defined({ id: id && this.#mask(id), isStandby, refusal: refusal && this.#refusal(refusal), cache }),
+      ...(isForeign
+        ? { isForeign, policies: [], endpointCount: 0, endpoints: [] }
+        : { policies, endpointCount, endpoints }),
+    };
+  }
+
+  /** Keeps `Responds with 500: `. */
+  #refusal(text: string): string {
+    return text.replace(/(?<=: ).*/s, (reason) => this.#names.guard(reason));
+  }
+
+  #finding({ id, policy, result, matches, exclusion, problem }: WafFinding): WafFinding {
+    const details = defined({ exclusion, problem: problem && this.#names.guard(problem) });
+    return { id, policy: this.#mask(policy), result, matches, ...details };
+  }
+}
