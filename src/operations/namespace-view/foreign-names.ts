@@ -6,7 +6,7 @@ import { perObject } from '../../shared/util/lazy.js';
 import type { Served } from '../diagnostics/diagnostics.js';
 
 const HIDDEN_NAME = '(another namespace)';
-const HIDDEN_TEXT = 'The details concern another namespace, so only an operator can see them.';
+const HIDDEN_TEXT = 'The details concern another namespace, and are not shown.';
 
 /** `shop/cart`, `Service/shop/cart/80`, but not the path `/shop/cart`. */
 const KEY = /(?<![\w./:-])[\w.:-]+(?:\/[\w.:-]*\w)+/g;
@@ -44,16 +44,21 @@ export class ForeignNames {
       if (key.split('/')[1] === namespace) this.#learn(endpoints);
   }
 
-  /** Replaces each foreign name. For messages whose other words are about the namespace itself. */
+  /** Replaces each foreign name. For labels, and for sentences whose other words are fixed. */
   mask(text: string): string {
     return text
-      .replaceAll(KEY, (key) => (pairsOf(key).some((pair) => this.#isForeign(...pair)) ? HIDDEN_NAME : key))
+      .replaceAll(KEY, (key) => (this.#isForeign(...this.#parse(key)) ? HIDDEN_NAME : key))
       .replaceAll(NAMESPACE, (match: string, ofService: string | undefined) =>
         this.#isForeign(ofService ?? match) ? HIDDEN_NAME : match,
       );
   }
 
-  /** Replaces the whole text if it has a foreign name or address. For messages that may quote a foreign object. */
+  /** Replaces the whole message if it has a foreign name, because it may go on to describe that object. */
+  withhold(text: string): string {
+    return this.hasName(text) ? HIDDEN_TEXT : text;
+  }
+
+  /** Like {@link withhold}, also for a foreign address. For the errors of requests. */
   guard(text: string, ownAddresses: readonly (string | undefined)[] = []): string {
     const isKnown = (address: string): boolean =>
       ownAddresses.includes(address) || this.#known.has(address) || TIME.test(address);
@@ -64,6 +69,15 @@ export class ForeignNames {
     return this.mask(text) !== text;
   }
 
+  /** A key begins with its namespace, or with a kind before that. */
+  #parse(key: string): readonly [namespace: string, name: string] {
+    const segments = key.split('/');
+    const hasKind = segments.length > 2 && !this.#namespaces.has(segments[0]);
+    const [namespace = '', rest = ''] = segments.slice(hasKind ? 1 : 0);
+    const [name = ''] = rest.replace(INGRESS_MARK, '').split(':');
+    return [namespace, name];
+  }
+
   #isForeign(namespace: string, name?: string): boolean {
     if (namespace === this.#namespace || !this.#namespaces.has(namespace)) return false;
     return !this.#known.has(name === undefined ? namespace : `${namespace}/${name}`);
@@ -71,7 +85,7 @@ export class ForeignNames {
 
   #learn(value: unknown): void {
     if (typeof value === 'string') {
-      for (const pair of (value.match(KEY) ?? []).flatMap(pairsOf)) this.#learnKey(...pair);
+      for (const key of value.match(KEY) ?? []) this.#learnKey(...this.#parse(key));
       for (const [match, ofService = match] of value.matchAll(NAMESPACE)) this.#known.add(ofService);
       for (const address of value.match(ADDRESS) ?? []) this.#known.add(address);
     } else if (Array.isArray(value)) for (const item of value) this.#learn(item);
@@ -85,13 +99,4 @@ export class ForeignNames {
   #learnKey(namespace: string, name: string): void {
     this.#known.add(namespace).add(`${namespace}/${name}`);
   }
-}
-
-/** Each two segments of a key that could be a namespace and a name. */
-function pairsOf(key: string): readonly (readonly [namespace: string, name: string])[] {
-  const segments = key.split('/');
-  return segments.slice(1).map((segment, index) => {
-    const [name = ''] = segment.replace(INGRESS_MARK, '').split(':');
-    return [segments[index] ?? '', name];
-  });
 }

@@ -148,7 +148,7 @@ export class NamespaceView {
     };
     const shown = (key: string, value: unknown): unknown => {
       if (key === 'ancestors' && Array.isArray(value)) return value.filter(isShown);
-      return key === 'message' && typeof value === 'string' ? this.#mask(value) : value;
+      return key === 'message' && typeof value === 'string' ? this.#names.withhold(value) : value;
     };
     // The copy has the shape of the original.
     return JSON.parse(JSON.stringify(status, shown)) as HeldStatus['status'];
@@ -159,8 +159,8 @@ export class NamespaceView {
       const { severity, subject, cause, fix, id, field, effect, atMs, isCondition, condition } = problem;
       const routes = problem.routes?.filter((route) => this.#isOwn(route));
       if (!this.#isOwn(subject)) return routes?.length ? [this.#backendProblem(problem, routes)] : [];
-      // A problem with an id is about the object's own fields. Others can quote a policy of its Gateway.
-      const shown = id === undefined ? this.#names.guard(cause) : this.#mask(cause);
+      // A problem with an id is about the object's own fields. Others can quote the error of a Gateway's policy.
+      const shown = id === undefined ? this.#names.guard(cause) : this.#names.withhold(cause);
       const details = defined({ id, field, effect, atMs, routes, isCondition, condition });
       return [{ severity, subject, cause: shown, fix: this.#mask(fix), ...details }];
     });

@@ -1,0 +1,356 @@
+/** Two generated teams share a Gateway and a hostname. Everything that a team writes or requests has its name in it. */
+import { createServer, type Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
+
+import { expect } from 'chai';
+
+import type { TricksterQuery } from '../../../src/control-plane/apis/infra/trickster-query.js';
+import type { Advice } from '../../../src/operations/management/api/advice.js';
+import type { CacheReport } from '../../../src/operations/management/api/cache.js';
+import type { TailBatch } from '../../../src/operations/management/api/tail.js';
+import { freePort } from '../../support/free-port.js';
+import * as k8s from '../../support/manifests.js';
+import { Dice } from '../../support/seeded-random.js';
+import { sendRequest } from '../../support/send-request.js';
+import { startGateway, type TestGateway } from '../../support/start-gateway.js';
+import { once, until } from '../../support/until.js';
+
+const HOST = 'shared.test';
+const GROUP = 'gateway.networking.k8s.io';
+const FIRST_SEED = Number(process.env['STRESS_SEED'] ?? '1');
+const SEEDS = Number(process.env['TEAM_SEEDS'] ?? '6');
+
+interface Team {
+  readonly name: string;
+  readonly namespace: string;
+  /** The ports of its working and its failing endpoint. */
+  readonly ports: readonly [number, number];
+}
+
+/** What a team adds to its routes, by chance. Each one makes the gateway say something about the team. */
+function extrasOf({ name, namespace }: Team, other: Team, parent: object): readonly (readonly object[])[] {
+  const id = (suffix: string) => `${namespace}/${name}-${suffix}`;
+  const route = (suffix: string, rule: object, path = `/${name}/${suffix}`) =>
+    k8s.httpRoute(id(suffix), parent, [{ matches: [{ path: { value: path } }], ...rule }], {
+      hostnames: [HOST],
+    });
+  const from = [{ group: GROUP, kind: 'HTTPRoute', namespace: other.namespace }];
+  const foreign = (service: string) => ({
+    backendRefs: [{ namespace: other.namespace, name: service, port: 80 }],
+  });
+  const listener = { name, protocol: 'HTTP', hostname: 'contested.test' };
+  return [
+    // The nearest name is that of the other team's Service.
+    [
+      route('typo', k8s.ruleTo('orders')),
+      k8s.serviceAt(`${namespace}/${name === 'alpha' ? 'unused' : 'orders'}`, 1),
+    ],
+    [route('borrowed', foreign('common')), route('borrowed-down', foreign('common-down'))],
+    [k8s.manifest('ReferenceGrant', id('grant'), { from, to: [{ group: '', kind: 'Service' }] })],
+    [
+      k8s.manifest('ReferenceGrant', id('narrow'), {
+        from,
+        to: [{ group: '', kind: 'Service', name: `${name}-x` }],
+      }),
+    ],
+    [route('contested', k8s.ruleTo(`${name}-web`), '/contested')],
+    [route('catch-all', k8s.ruleTo(`${name}-web`), '/')],
+    [k8s.trafficPolicy(id('broken'), `${name}-down`, { ipACL: { allowFrom: [{ name: `${name}-list` }] } })],
+    [
+      k8s.manifest('XBackendTrafficPolicy gateway.networking.x-k8s.io/v1alpha1', id('retries'), {
+        targetRefs: [{ group: '', kind: 'Service', name: 'common' }],
+        retryConstraint: { budget: { percent: 10 } },
+      }),
+    ],
+    [k8s.manifest('ListenerSet', id('set'), { parentRef: parent, listeners: [{ ...listener, port: 1 }] })],
+  ];
+}
+
+function objectsOf(team: Team, other: Team, parent: object, dice: Dice): readonly object[] {
+  const { name, namespace, ports } = team;
+  const id = (suffix: string) => `${namespace}/${name}-${suffix}`;
+  const route = (suffix: string, matches: readonly object[]) =>
+    k8s.httpRoute(id(suffix), parent, [{ name, matches, ...k8s.ruleTo(`${name}-${suffix}`) }], {
+      hostnames: [HOST],
+    });
+  // Both teams cache the same URL, and a header selects the team.
+  const sameUrl = { path: { value: '/same' }, headers: [{ name: `x-${name}`, value: '1' }] };
+  return [
+    route('web', [{ path: { value: `/${name}/web` } }, sameUrl]),
+    route('plain', [{ path: { value: `/${name}/plain` } }]),
+    route('down', [{ path: { value: `/${name}/down` } }]),
+    ...[id('web'), id('plain'), `${namespace}/common`].map((service) => k8s.serviceAt(service, ports[0])),
+    ...[id('down'), `${namespace}/common-down`].map((service) => k8s.serviceAt(service, ports[1])),
+    k8s.cachePolicy(id('cache'), `${name}-web`, {
+      handler: 'proxycache',
+      bypass: { requestCookies: 'Allow' },
+    }),
+    ...extrasOf(team, other, parent).flatMap((objects) => (dice.chance(60) ? objects : [])),
+  ];
+}
+
+function gatewayOf(
+  { name, namespace }: Pick<Team, 'name' | 'namespace'>,
+  port: number,
+  dice: Dice,
+): readonly object[] {
+  const all = { namespaces: { from: 'All' } };
+  const target = { group: GROUP, kind: 'Gateway', name: 'edge' };
+  const rules = dice.pick<object>(
+    { ipACL: { deny: ['198.51.100.7'] } },
+    { ipACL: { deny: ['127.0.0.1'], mode: 'detect' } },
+    { rateLimits: [{ limit: 100_000, window: '1m' }] },
+  );
+  return [
+    k8s.gateway(`${namespace}/edge`, [{ name: 'http', protocol: 'HTTP', port, allowedRoutes: all }], {
+      allowedListeners: all,
+    }),
+    k8s.trafficPolicy(`${namespace}/${name}-everyone`, target, rules),
+  ];
+}
+
+describe('two teams on one Gateway and one hostname', function () {
+  this.timeout(120_000);
+  const origins: Server[] = [];
+  const ports = new Map<string, readonly [number, number]>();
+  let gateway: TestGateway;
+  let ended = new AbortController();
+
+  before(async () => {
+    for (const name of ['alpha', 'omega']) {
+      const origin = createServer(({ url = '' }, response) =>
+        response
+          .writeHead(200, {
+            'cache-control': url.includes('private') ? 'private' : 'max-age=600',
+            'cache-tag': name,
+          })
+          .end(name),
+      );
+      await once(origin.listen(0, '127.0.0.1'), 'listening');
+      origins.push(origin);
+      ports.set(name, [(origin.address() as AddressInfo).port, await freePort()]);
+    }
+    gateway = await startGateway({
+      objects: ({ http }) => [
+        k8s.gatewayClass(),
+        k8s.addressPool(),
+        k8s.gateway('a/b', [{ name: 'http', protocol: 'HTTP', port: http }]),
+      ],
+      config: { kubernetes: { defaults: { cross_namespace_paths: true } } },
+    });
+  });
+
+  afterEach(() => {
+    ended.abort();
+    ended = new AbortController();
+  });
+
+  after(async () => {
+    await gateway.stop();
+    for (const origin of origins) origin.close().closeAllConnections();
+  });
+
+  /** Returns a function that collects the bodies which the replica would write into the status. */
+  async function open({ namespace }: Team, command: TricksterQuery['spec']['command'], parameters = {}) {
+    const spec = { command, parameters: new URLSearchParams(parameters).toString(), ttlSeconds: 60 };
+    const next = await gateway.responder.start(
+      { metadata: { namespace }, spec } as TricksterQuery,
+      ended.signal,
+    );
+    const bodies: string[] = [];
+    return (): readonly string[] => {
+      const response = next!(256 * 1024);
+      if (response) bodies.push(response.body);
+      return bodies;
+    };
+  }
+
+  const ask = async (...request: Parameters<typeof open>) => (await open(...request))()[0]!;
+  const urlOf = (path: string) => `http://${HOST}:${gateway.ports.http}${path}`;
+  const pathsOf = ({ name }: Team) => [
+    ...['web/a?key=secret', 'web/private', 'plain', 'down', 'typo', 'borrowed', 'borrowed-down'].map(
+      (end) => `/${name}/${end}`,
+    ),
+    '/same',
+  ];
+
+  async function serve(seed: number, more: (teams: readonly Team[]) => readonly object[] = () => []) {
+    const dice = new Dice(seed);
+    const teamOf = (name: string): Team => ({ name, namespace: `${name}-${seed}`, ports: ports.get(name)! });
+    const [alpha, omega] = [teamOf('alpha'), teamOf('omega')];
+    const owner = [{ name: 'platform', namespace: 'infra' }, alpha, omega][seed % 3]!;
+    const parent = { namespace: owner.namespace, name: 'edge' };
+    await gateway.edit([
+      k8s.gatewayClass(),
+      k8s.addressPool(),
+      ...gatewayOf(owner, gateway.ports.http, dice),
+      ...objectsOf(alpha, omega, parent, dice),
+      ...objectsOf(omega, alpha, parent, dice),
+      ...more([alpha, omega]),
+    ]);
+    return { alpha, omega, dice };
+  }
+
+  async function send(team: Team, rounds: number): Promise<void> {
+    for (let round = 0; round < rounds; round++)
+      for (const path of pathsOf(team).filter((one) => served.has(`${team.name} ${one}`)))
+        await sendRequest(gateway.ports.http, {
+          host: `${HOST}:${gateway.ports.http}`,
+          path,
+          headers: { [`x-${team.name}`]: '1' },
+        });
+  }
+
+  /** The paths that the teams' routes serve, according to the operators' `explain`. */
+  const served = new Set<string>();
+
+  async function findServed(team: Team): Promise<number> {
+    let count = 0;
+    for (const path of pathsOf(team)) {
+      const query = new URLSearchParams({ url: urlOf(path), header: `x-${team.name}:1` });
+      const { body } = await sendRequest(gateway.ports.mgmt, {
+        path: `/trickster/explain?${query.toString()}`,
+      });
+      const isOwn = new RegExp(`"routeId": "HTTPRoute/${team.namespace}/`).test(body);
+      served[isOwn ? 'add' : 'delete'](`${team.name} ${path}`);
+      count += Number(isOwn);
+    }
+    return count;
+  }
+
+  async function reportsOf(team: Team, other: Team): Promise<readonly string[]> {
+    const reports = [await ask(team, 'status'), await ask(team, 'cache', { most: '1000' })];
+    for (const path of [...pathsOf(team), ...pathsOf(other), '/contested', '/none']) {
+      const url = urlOf(path);
+      reports.push(
+        await ask(team, 'cache', { url }),
+        await ask(team, 'explain', { url, client: '127.0.0.1' }),
+      );
+      reports.push(await ask(team, 'explain', { url, header: `x-${other.name}:1` }));
+    }
+    return reports;
+  }
+
+  /** A team may see the names that it wrote into its own references. */
+  function expectNothingOf(other: Team, reports: readonly string[]): void {
+    const written = new RegExp(`${other.namespace}(/(edge|common(-down)?)\\b|(?=[",. ]))`, 'g');
+    for (const report of reports) {
+      const [leak] = new RegExp(`.{0,200}${other.name}.{0,80}`).exec(report.replaceAll(written, '')) ?? [];
+      expect(leak, leak).to.equal(undefined);
+      expect(report).not.to.match(new RegExp(`:(${other.ports.join('|')})\\b|secret`));
+    }
+  }
+
+  for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++)
+    it(`shows neither team a name, path, address or count of the other (seed ${seed})`, async () => {
+      const { alpha, omega, dice } = await serve(seed);
+      const sides = [];
+      for (const [team, other] of [
+        [alpha, omega],
+        [omega, alpha],
+      ] as const)
+        sides.push({
+          team,
+          other,
+          rounds: 2 + dice.roll(4),
+          paths: await findServed(team),
+          tail: await open(team, 'tail'),
+        });
+      // The workers have the filters of the tails once they have responded to a later call.
+      await ask(alpha, 'cache');
+      for (const { team, rounds } of sides) await send(team, rounds);
+      for (const { team, other, rounds, paths, tail } of sides) {
+        const last = () => JSON.parse(tail().at(-1)!) as TailBatch;
+        await until(() => last().matched >= rounds * paths);
+        expect(last().matched).to.equal(rounds * paths);
+        expect(tail().join())
+          .to.contain(`/${team.name}/web/a?key=…`)
+          .and.to.contain(`127.0.0.1:${team.ports[0]}`);
+        const reports = await reportsOf(team, other);
+        expect(reports[0]).to.contain(`${team.name}-web`);
+        expect(reports.join()).to.contain(`"address": "127.0.0.1:${team.ports[0]}"`);
+        expectNothingOf(other, [...reports, ...tail()]);
+        const { total, routes, misses, tiers } = JSON.parse(reports[1]!) as CacheReport;
+        expect([total.objects, total.hits, tiers]).to.deep.equal([2, 2 * (rounds - 1), []]);
+        expect(routes.map(({ requests }) => requests)).to.deep.equal([3 * rounds]);
+        expect(misses.reduce((sum, { requests }) => sum + requests, 0)).to.be.within(1, rounds + 2);
+        const { stored } = JSON.parse(await ask(team, 'cache', { url: urlOf('/same') })) as {
+          stored: object[];
+        };
+        expect(stored).to.have.length(1);
+        expect(await ask(team, 'cache', { url: urlOf(`/${other.name}/web/private`) })).to.equal(
+          await ask(team, 'cache', { url: urlOf('/never-requested') }),
+        );
+      }
+    });
+
+  it('advises both teams at once, each on its own requests', async () => {
+    const { alpha, omega } = await serve(900);
+    const sides = [];
+    for (const [team, other, rounds] of [
+      [alpha, omega, 3],
+      [omega, alpha, 5],
+    ] as const) {
+      await findServed(team);
+      sides.push({ team, other, rounds, advice: await open(team, 'advise', { for: '10m' }) });
+    }
+    expect(await ask(alpha, 'advise')).to.contain('already observing');
+    await ask(alpha, 'cache');
+    for (const { team, rounds } of sides) await send(team, rounds);
+    // An operator's observation takes precedence, and ends those of the teams.
+    const operator = await sendRequest(gateway.ports.mgmt, { path: '/trickster/advise?for=1s' });
+    expect(operator.status).to.equal(200);
+    for (const { team, other, rounds, advice } of sides) {
+      await until(() => advice().length === 2);
+      const { routes } = JSON.parse(advice()[1]!) as Advice;
+      expect(routes.find(({ route }) => route.endsWith(`${team.name}-plain`))?.requests).to.equal(rounds);
+      expectNothingOf(other, advice());
+    }
+  });
+
+  it("says that a shared Gateway's invalid policy closes a route, but not what the policy contains", async () => {
+    const target = { group: GROUP, kind: 'Gateway', name: 'edge' };
+    const { alpha, omega } = await serve(902, ([, owner]) => [
+      k8s.trafficPolicy(`${owner!.namespace}/omega-closed`, target, {
+        ipACL: { allowFrom: [{ name: 'omega-list' }] },
+      }),
+    ]);
+    const tail = await open(alpha, 'tail');
+    await findServed(alpha);
+    await ask(alpha, 'cache');
+    await send(alpha, 1);
+    await until(() => tail().join().includes('"status":500'));
+    const reports = await reportsOf(alpha, omega);
+    expect(reports.join()).to.contain('Responds with 500: The details concern another namespace');
+    expectNothingOf(omega, [...reports, ...tail()]);
+  });
+
+  it("says that the other team's route takes precedence, and refuses to filter by it", async () => {
+    const { alpha, omega } = await serve(903, ([team]) => [
+      k8s.httpRoute(
+        `${team!.namespace}/wide`,
+        { namespace: 'infra', name: 'edge' },
+        [k8s.ruleTo('alpha-web')],
+        { hostnames: [HOST] },
+      ),
+    ]);
+    expect(await ask(alpha, 'explain', { url: urlOf('/omega/web') })).to.contain(
+      'another namespace takes precedence',
+    );
+    for (const command of ['tail', 'advise'] as const)
+      expect(await ask(alpha, command, { route: `${omega.namespace}/omega-web` })).to.contain(
+        'The route must be NAME',
+      );
+  });
+
+  it('limits the tails of a namespace, and leaves those of operators and other teams alone', async () => {
+    const teamOf = (namespace: string) => ({ namespace }) as Team;
+    for (const namespace of ['a', 'b', 'c', 'd', 'e'])
+      for (let count = 0; count < 2; count++)
+        expect(await ask(teamOf(namespace), 'tail')).to.contain('"matched":0');
+    expect(await ask(teamOf('a'), 'tail')).to.contain('has 2 tails open');
+    const response = await fetch(`${gateway.mgmt}/trickster/tail`);
+    await response.body?.cancel();
+    expect(response.status).to.equal(200);
+  });
+});
