@@ -84,16 +84,19 @@ export class ForeignNames {
   }
 
   #learn(value: unknown): void {
-    if (typeof value === 'string') {
-      for (const key of value.match(KEY) ?? []) this.#learnKey(...this.#parse(key));
-      for (const [match, ofService = match] of value.matchAll(NAMESPACE)) this.#known.add(ofService);
-      for (const address of value.match(ADDRESS) ?? []) this.#known.add(address);
-    } else if (Array.isArray(value)) for (const item of value) this.#learn(item);
+    if (typeof value === 'string') this.#learnText(value);
+    else if (Array.isArray(value)) for (const item of value) this.#learn(item);
     else if (isRecord(value)) {
       const { namespace, name } = value;
       if (typeof namespace === 'string') this.#learnKey(namespace, typeof name === 'string' ? name : '');
       this.#learn(Object.values(value));
     }
+  }
+
+  #learnText(text: string): void {
+    for (const key of text.match(KEY) ?? []) this.#learnKey(...this.#parse(key));
+    for (const [match, ofService = match] of text.matchAll(NAMESPACE)) this.#known.add(ofService);
+    for (const address of text.match(ADDRESS) ?? []) this.#known.add(address);
   }
 
   #learnKey(namespace: string, name: string): void {

@@ -163,7 +163,7 @@ function status(view: NamespaceView): NextResponse {
 
 async function replyOf(handler: Handler, url: URL): Promise<NextResponse> {
   const { status: code, body } = await handler(url, {});
-  return () => ({ code, body: body.toString().trim() });
+  return () => ({ code, body: body.trim() });
 }
 
 function refusal(code: number, body: string): NextResponse {

@@ -28,10 +28,15 @@ import { once, until } from '../../support/until.js';
 
 /** Stands in for kubectl towards the plugin, and for the API server towards the gateways. */
 class Cluster {
-  readonly queries$ = new BehaviorSubject<ReadonlyMap<string, TricksterQuery>>(new Map());
+  readonly #queries$ = new BehaviorSubject<ReadonlyMap<string, TricksterQuery>>(new Map());
+  readonly snapshots$ = this.#queries$.asObservable();
   readonly #replicas = new Map<string, object>();
   readonly #events = new EventEmitter();
   #created = 0;
+
+  get keys(): readonly string[] {
+    return [...this.#queries$.value.keys()];
+  }
 
   json(_words: readonly string[], manifest = ''): Promise<unknown> {
     const name = `q${++this.#created}`;
@@ -39,7 +44,7 @@ class Cluster {
       ...(JSON.parse(manifest) as TricksterQuery),
       metadata: { namespace: 'shop', name, uid: name },
     };
-    this.queries$.next(new Map([...this.queries$.value, [`shop/${name}`, query]]));
+    this.#queries$.next(new Map([...this.#queries$.value, [`shop/${name}`, query]]));
     return Promise.resolve(query);
   }
 
@@ -65,7 +70,7 @@ class Cluster {
 
   delete(path: string): Promise<unknown> {
     const name = nameIn(path);
-    this.queries$.next(new Map([...this.queries$.value].filter(([key]) => key !== `shop/${name}`)));
+    this.#queries$.next(new Map([...this.#queries$.value].filter(([key]) => key !== `shop/${name}`)));
     return Promise.resolve(this.#events.emit(name, this.#event('DELETED', name)));
   }
 
@@ -116,7 +121,7 @@ describe('kubectl trickster -n', function () {
       });
       const runner = new QueryRunner({
         client: cluster,
-        findKind: () => ({ group: 'g', version: 'v', plural: 'p', namespaced: true }) as never,
+        findKind: () => ({ group: 'g', version: 'v', plural: 'p', namespaced: true }),
         replica: name,
         replicas: () => Promise.resolve(peers),
         responder: gateway.responder,
@@ -124,7 +129,7 @@ describe('kubectl trickster -n', function () {
         clock: systemClock,
         logger: new RecordingLogger().logger,
       });
-      void runner.run(cluster.queries$);
+      void runner.run(cluster.snapshots$);
       gateways.set(name, gateway);
       closing.push(runner.stop.bind(runner), () => gateway.stop());
     }
@@ -137,7 +142,7 @@ describe('kubectl trickster -n', function () {
 
   afterEach(async () => {
     [warnings, peers] = [[], ['a', 'b']];
-    await until(() => cluster.queries$.value.size === 0);
+    await until(() => cluster.keys.length === 0);
   });
 
   after(async () => {
@@ -152,7 +157,7 @@ describe('kubectl trickster -n', function () {
       await statusCommand('httproutes', { ...access, namespace: 'shop', output: 'wide' }),
       await explainCommand([url], access),
       (await cacheCommand('http://shop.test/page', { ...access, most: '10' })).replaceAll(
-        /[\d.]+ ?(s|m|min)\b/g,
+        /(\d+[sm])+\b/g,
         '',
       ),
     ];
@@ -183,7 +188,7 @@ describe('kubectl trickster -n', function () {
     await until(() => lines.length + skipped() >= 400);
     expect(lines.length + skipped()).to.equal(400);
     expect(lines.join()).to.contain('replica=a').and.to.contain('replica=b').and.not.to.contain('secret');
-    await cluster.delete([...cluster.queries$.value.keys()].join());
+    await cluster.delete(cluster.keys.join());
     expect(await ended).to.equal('The gateway ended the stream.');
     expect(warnings.at(-1)).to.contain('it was deleted or has expired');
   });

@@ -84,11 +84,11 @@ export class TricksterQueries {
   }
 }
 
+/** kubectl reports its errors only as text. */
 function hintFor(error: unknown, namespace: string): string {
-  const message = messageOf(error);
-  if (message.includes('no matches for kind'))
+  if (messageOf(error).includes('no matches for kind'))
     return '\nAsk an operator to apply the CRDs and roles of this release.';
-  return message.includes('cannot create resource')
+  return messageOf(error).includes('cannot create resource')
     ? `\nYou need the role edit, admin or trickster-gateway-edit in namespace ${namespace}.`
     : '';
 }
@@ -147,9 +147,8 @@ export class OpenQuery {
 
   async #watch(path: string): Promise<void> {
     const { signal } = this.#ended;
-    // A watch begins with the object as it is, so one that has no event found none.
-    for (let exists = true; exists; await setTimeout(REWATCH_MS, undefined, { signal })) {
-      exists = false;
+    for (;;) {
+      let exists = false;
       for await (const line of this.#kubectl.lines(['get', `--raw=${path}`], signal)) {
         const event: unknown = JSON.parse(line);
         if (textAt(event, 'type') === 'DELETED') return;
@@ -158,6 +157,9 @@ export class OpenQuery {
         this.responses = responsesIn(valueAt(event, 'object'));
         this.#notify();
       }
+      // A watch begins with the object as it is, so one that has no event found none.
+      if (!exists) return;
+      await setTimeout(REWATCH_MS, undefined, { signal });
     }
   }
 

@@ -38,7 +38,7 @@ class Replica {
       patch: (path, { body }) => this.#call('patch', path, body),
       delete: (path) => this.#call('delete', path),
     },
-    findKind: () => KIND as never,
+    findKind: () => KIND,
     replica: 'one',
     replicas: () => Promise.resolve(['one', 'two']),
     responder: {
