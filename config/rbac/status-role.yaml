@@ -51,13 +51,6 @@ rules:
   - apiGroups: [trickstercache.org]
     resources: [cachepurges]
     verbs: [get, delete]
-  # Each replica patches its response into a TricksterQuery, and the leader deletes those that have expired.
-  - apiGroups: [trickstercache.org]
-    resources: [tricksterqueries/status]
-    verbs: [patch]
-  - apiGroups: [trickstercache.org]
-    resources: [tricksterqueries]
-    verbs: [delete]
   - apiGroups: [networking.k8s.io]
     resources: [ingresses]
     verbs: [get]
@@ -70,6 +63,13 @@ rules:
   - apiGroups: ['']
     resources: [events]
     verbs: [create, get, patch]
+  # Each replica patches its response into a TricksterQuery, and the leader deletes those that have expired.
+  - apiGroups: [trickstercache.org]
+    resources: [tricksterqueries/status]
+    verbs: [patch]
+  - apiGroups: [trickstercache.org]
+    resources: [tricksterqueries]
+    verbs: [delete]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -69,18 +69,6 @@ rules:
       - get
       - delete
   - apiGroups:
-      - trickstercache.org
-    resources:
-      - tricksterqueries/status
-    verbs:
-      - patch
-  - apiGroups:
-      - trickstercache.org
-    resources:
-      - tricksterqueries
-    verbs:
-      - delete
-  - apiGroups:
       - networking.k8s.io
     resources:
       - ingresses
@@ -107,3 +95,15 @@ rules:
       - create
       - get
       - patch
+  - apiGroups:
+      - trickstercache.org
+    resources:
+      - tricksterqueries/status
+    verbs:
+      - patch
+  - apiGroups:
+      - trickstercache.org
+    resources:
+      - tricksterqueries
+    verbs:
+      - delete
