@@ -63,7 +63,7 @@ spec:
                     - advise
                 parameters:
                   description: The query string of the command's route on the management port.
-                  maxLength: 8192
+                  maxLength: 16384
                   type: string
                 pod:
                   description: Only this gateway pod responds.

@@ -10,20 +10,21 @@ import type { WafFinding } from '../../shared/ir/waf-finding.js';
 import { defined } from '../../shared/util/collections/collections.js';
 import { isRecord } from '../../shared/util/is-record.js';
 import type { Diagnostics, Served } from '../diagnostics/diagnostics.js';
-import { type ExplainedRequest, explainRequest } from '../diagnostics/explain.js';
 import { routeKeyPrefixes } from '../diagnostics/object-ids.js';
 import type { AdviceRequest } from '../management/advice-handlers.js';
 import type { Advice } from '../management/api/advice.js';
 import type { CacheReport } from '../management/api/cache.js';
+import { responseText } from '../management/api/explain.js';
 import type { Problem } from '../management/api/overview.js';
 import type { BackendView, ExplainedResponse, Explanation, RuleView } from '../management/api/routes.js';
 import type { CacheView } from '../management/cache-handler.js';
+import type { ExplainedRequest } from '../management/explained-request.js';
 import { ForeignNames } from './foreign-names.js';
 import { servedIn } from './served-in.js';
 
 /** What operators see. */
 export interface OperatorView {
-  readonly diagnostics: Pick<Diagnostics, 'about'>;
+  readonly diagnostics: Pick<Diagnostics, 'about' | 'explain'>;
   readonly statuses: () => readonly HeldStatus[];
   readonly cache: CacheView;
 }
@@ -31,14 +32,12 @@ export interface OperatorView {
 export class NamespaceView {
   readonly #namespace: string;
   readonly #all: OperatorView;
-  readonly #served: Served;
   readonly #own: Served;
   readonly #names: ForeignNames;
 
   constructor(namespace: string, all: OperatorView, served: Served) {
     this.#namespace = namespace;
     this.#all = all;
-    this.#served = served;
     this.#own = servedIn(namespace, served);
     this.#names = new ForeignNames(namespace, served.cluster, this.#own);
   }
@@ -60,11 +59,16 @@ export class NamespaceView {
   }
 
   /** Only the namespace's routes are matched, so a URL that they do not match reveals nothing about who serves it. */
-  explain(request: ExplainedRequest): Explanation {
-    const { problem, problems = [], answers } = this.#all.diagnostics.about(this.#own).explain(request) ?? {};
+  explain(asked: ExplainedRequest): Explanation {
+    const {
+      request,
+      problem,
+      problems = [],
+      answers,
+    } = this.#all.diagnostics.about(this.#own).explain(asked) ?? {};
     const unmatched = (text: string, all: readonly Problem[]): Explanation => {
       const own = this.#problems([...new Set(all)]);
-      return { problem: this.#names.mask(text), ...(own.length > 0 && { problems: own }) };
+      return { ...defined({ request }), problem: this.#mask(text), ...(own.length > 0 && { problems: own }) };
     };
     if (!answers) return unmatched(problem ?? '', problems);
     if (!answers.some(({ routeId }) => this.#isOwn(routeId)))
@@ -72,13 +76,12 @@ export class NamespaceView {
         `No route in namespace ${this.#namespace} matches the request.`,
         answers.flatMap((answer) => answer.problems ?? []),
       );
-    const actual: Explanation = explainRequest(this.#served.configuration, request);
+    const actual = this.#all.diagnostics.explain(asked)?.answers ?? [];
     return {
-      answers: answers.flatMap((answer, index) => {
-        if (!this.#isOwn(answer.routeId)) return [];
-        const winner = actual.answers?.[index]?.routeId;
-        return winner === answer.routeId ? this.#answer(answer) : this.#outranked(answer);
-      }),
+      ...defined({ request }),
+      answers: answers.flatMap((answer, index) =>
+        this.#isOwn(answer.routeId) ? this.#amongOthers(this.#answer(answer), actual[index]) : [],
+      ),
     };
   }
 
@@ -176,26 +179,40 @@ export class NamespaceView {
     };
   }
 
-  #outranked({ entrances }: ExplainedResponse): ExplainedResponse {
+  /** Says how the routes of other namespaces change the result, without naming them. */
+  #amongOthers(own: ExplainedResponse, actual: ExplainedResponse | undefined): ExplainedResponse {
+    if (actual?.routeId !== own.routeId)
+      return {
+        summary: `A route in namespace ${this.#namespace} matches the request, but one in another namespace takes precedence.`,
+        entrances: own.entrances,
+      };
+    if (!actual?.otherReadings?.some(({ routeId }) => !this.#isOwn(routeId))) return own;
+    const note =
+      'A backend may take its path for that of a route in another namespace, whose guards apply too';
+    const { status, cause } = actual.response ?? {};
+    if (status === undefined) return { ...own, summary: `${own.summary} ${note}.` };
+    const response = { status, ...defined({ cause }) };
     return {
-      summary: `A route in namespace ${this.#namespace} matches the request, but one in another namespace takes precedence.`,
-      entrances: entrances.filter(({ name }) => !this.#names.hasName(name)),
+      ...own,
+      summary: `${own.summary} ${note}. With them, it gets ${responseText(response)}.`,
+      response,
     };
   }
 
-  #answer({
-    summary,
-    entrances,
-    routeId,
-    rule,
-    client,
-    problems,
-    backends,
-  }: ExplainedResponse): ExplainedResponse {
+  #answer(answer: ExplainedResponse): ExplainedResponse {
+    const { summary, response, unchecked, otherReadings, entrances, routeId, rule, client, problems } =
+      answer;
     return {
       summary: this.#mask(summary),
       entrances: entrances.filter(({ name }) => !this.#names.hasName(name)),
       ...defined({
+        response,
+        unchecked: unchecked?.map(this.#mask),
+        otherReadings: otherReadings?.map((one) => ({
+          routeId: one.routeId,
+          rule: one.rule,
+          guards: one.guards.map(this.#mask),
+        })),
         routeId,
         rule: rule && this.#rule(rule),
         client: client?.map(({ policy, control, verdict, location }) => ({
@@ -203,9 +220,9 @@ export class NamespaceView {
           ...defined({ location }),
         })),
         problems: problems && this.#problems(problems),
-        backends: backends?.map(({ cached, query, sharing, nothingStored }) => ({
+        backends: answer.backends?.map(({ response: own, cached, query, sharing, nothingStored }) => ({
           cached,
-          ...defined({ query, sharing, nothingStored }),
+          ...defined({ response: own, query, sharing, nothingStored }),
         })),
       }),
     };

@@ -228,7 +228,8 @@ describe('two teams on one Gateway and one hostname', function () {
       );
       reports.push(await ask(team, 'explain', { url, header: `x-${other.name}:1` }));
     }
-    return reports;
+    // An explanation repeats the request that the user has typed.
+    return reports.map((report) => report.replace(/"request": {[^}]*},/, ''));
   }
 
   /** A team may see the names that it wrote into its own references. */
@@ -341,6 +342,31 @@ describe('two teams on one Gateway and one hostname', function () {
       expect(await ask(alpha, command, { route: `${omega.namespace}/omega-web` })).to.contain(
         'The route must be NAME',
       );
+  });
+
+  it("says that the other team's guards apply to a similar path", async () => {
+    const { alpha, omega } = await serve(906, ([team, other]) => [
+      k8s.httpRoute(
+        `${team!.namespace}/upper`,
+        { namespace: 'infra', name: 'edge' },
+        [{ matches: [{ path: { value: '/' } }], ...k8s.ruleTo('alpha-web') }],
+        { hostnames: [HOST] },
+      ),
+      k8s.httpRoute(
+        `${other!.namespace}/omega-staff`,
+        { namespace: 'infra', name: 'edge' },
+        [{ matches: [{ path: { value: '/staff' } }], ...k8s.ruleTo('omega-web') }],
+        { hostnames: [HOST] },
+      ),
+      k8s.trafficPolicy(`${other!.namespace}/omega-staff`, 'omega-staff', {
+        ipACL: { allow: ['192.0.2.0/24'] },
+      }),
+    ]);
+    const { status } = await sendRequest(gateway.ports.http, { host: HOST, path: '/STAFF' });
+    const explained = await ask(alpha, 'explain', { url: urlOf('/STAFF'), client: '127.0.0.1' });
+    expect(status).to.be.within(400, 403);
+    expect(explained).to.contain(`With them, it gets ${status}`);
+    expectNothingOf(omega, [explained]);
   });
 
   it('limits the tails of a namespace, and leaves those of operators and other teams alone', async () => {

@@ -13,7 +13,7 @@ export const TricksterQuerySchema = namespaced('TricksterQuery', 'trickstercache
       }),
       parameters: Type.Optional(
         Type.String({
-          maxLength: 8192,
+          maxLength: 16_384,
           description: "The query string of the command's route on the management port.",
         }),
       ),
