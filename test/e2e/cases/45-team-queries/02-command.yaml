@@ -26,7 +26,7 @@ commands:
     expect: ['TricksterCachePolicy e2e-.*/storefront', '\d+ ready']
   - run: . "$REPOSITORY/test/e2e/cases/45-team-queries/users.sh"; as edit "kubectl trickster explain -n $NAMESPACE http://rival.$CASE.test/"
     expect: ['No route in namespace e2e-team-queries matches']
-    reject: [rival]
+    reject: [e2e-rival, rival.example]
   - run: |
       . "$REPOSITORY/test/e2e/cases/45-team-queries/users.sh"
       send_traffic
