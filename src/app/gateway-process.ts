@@ -337,8 +337,15 @@ export class GatewayProcess {
     this.#endpoints.push(managementPort);
     this.#runQueries(managementPort.responder);
     const { ingress } = kubernetes;
+    // As in ingress-nginx, only the leader reports certificates. Standalone and read-only replicas have no leader.
+    const reportsCertificates = (): boolean => this.#isLeading || kubernetes.isReadOnly || this.#isStandalone;
     if (ingress.nginxMetrics)
-      this.#nginx = new NginxMetrics(this.#container.get(TOKENS.Engine), registry, ingress);
+      this.#nginx = new NginxMetrics(
+        this.#container.get(TOKENS.Engine),
+        registry,
+        ingress,
+        reportsCertificates,
+      );
     const fallsBackIfInUse = this.#movablePorts?.metrics === true;
     const metricsPort = await openMetricsPort(this.#container, metrics, fallsBackIfInUse, this.#nginx);
     this.#endpoints.push(metricsPort);

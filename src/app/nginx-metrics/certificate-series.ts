@@ -25,13 +25,19 @@ const certificateDetails = perObject(({ key, chain }: Certificate) => {
   };
 });
 
-/** Returns the expiry time of the certificate of each Ingress host. The host `_` stands for the default certificate. */
+/** Returns the expiry time of the certificate of each host of an Ingress or of a route made from one. The host `_` stands for the default certificate. */
 export function certificateText(
-  { listeners, virtualHosts, certificates }: ProxyConfiguration,
+  { listeners, virtualHosts, certificates, routes }: ProxyConfiguration,
   controllerClass: string,
 ): string {
   const byKey = new Map(certificates.map((one) => [one.key, one]));
   const hostnames = new Map(Array.from(virtualHosts, ({ key, hostname }) => [key, hostname]));
+  const withLocations = new Set(
+    routes.filter(({ rules }) => rules.some(({ location }) => location)).map(({ key }) => key),
+  );
+  const converted = new Set(
+    virtualHosts.filter((host) => host.routes.some((key) => withLocations.has(key))).map(({ key }) => key),
+  );
   const lines = new Map<string, string>();
   // A host gets one series even if several servers list it. The most specific server comes last, and wins.
   const specificity = ({ hostname }: Server): number =>
@@ -40,7 +46,7 @@ export function certificateText(
   for (const { hostname, tls, ingress, application } of all) {
     const certificate = byKey.get(tls?.certificates[0] ?? '');
     if (!certificate || application.type !== 'http') continue;
-    const hosts = ingress ? application.virtualHosts : [];
+    const hosts = application.virtualHosts.filter((key) => Boolean(ingress) || converted.has(key));
     const names = hosts.map((key) => hostnames.get(key) ?? '').filter((name) => name !== '');
     for (const host of hostname === '' ? ['_', ...names] : names) {
       const { identifier, secret, seconds } = certificateDetails(certificate);

@@ -1,4 +1,5 @@
 import { NGINX_CONTROLLER } from '../../control-plane/ingress/settings.js';
+import { CONNECTION_STATES } from '../../engine/observability/nginx/connection-states.js';
 import { TAKE_NGINX_BATCH } from '../../engine/observability/nginx/nginx-recorder.js';
 import type { WorkerPool } from '../../engine/runtime/workers/worker-pool.js';
 import { type IngressOptions, nginxAmong } from '../../options/sections/ingress.js';
@@ -6,6 +7,7 @@ import { EMPTY_CONFIGURATION } from '../../shared/ir/proxy-configuration.js';
 import { METRICS } from '../../shared/telemetry/metrics-catalog.js';
 import type { PrometheusMetrics } from '../../shared/telemetry/metrics.js';
 import { waitAtMost } from '../../shared/util/async/wait-at-most.js';
+import { sum } from '../../shared/util/collections/collections.js';
 import { listDifference } from '../../shared/util/collections/differences.js';
 import { fnv1a } from '../../shared/util/hash.js';
 import { replicaName } from '../environment/replica-name.js';
@@ -19,12 +21,13 @@ const COLLECT_MS = 1_000;
 /** A change in these sections counts as a reload. As in ingress-nginx, a change of endpoints or certificates does not. */
 const RELOAD_SECTIONS = ['virtualHosts', 'routes', 'policies', 'accessControls'] as const;
 
-type Pool = Pick<WorkerPool, 'callEach' | 'configuration' | 'openConnections'>;
+type Pool = Pick<WorkerPool, 'blocks' | 'callEach' | 'configuration' | 'openConnections'>;
 
 /** The metrics of ingress-nginx, for `kubernetes.ingress.nginx_metrics`. */
 export class NginxMetrics {
   readonly #pool: Pool;
   readonly #metrics: PrometheusMetrics;
+  readonly #reportsCertificates: () => boolean;
   readonly #class: string;
   readonly #labels: string;
   readonly #series: RequestSeries;
@@ -33,7 +36,13 @@ export class NginxMetrics {
   #reload = { hash: 0, count: 0, seconds: 0 };
   #requests = 0;
 
-  constructor(pool: Pool, metrics: PrometheusMetrics, { controllers }: IngressOptions) {
+  constructor(
+    pool: Pool,
+    metrics: PrometheusMetrics,
+    { controllers }: IngressOptions,
+    reportsCertificates: () => boolean,
+  ) {
+    this.#reportsCertificates = reportsCertificates;
     this.#pool = pool;
     this.#metrics = metrics;
     this.#class = nginxAmong(controllers)[0] ?? NGINX_CONTROLLER;
@@ -53,11 +62,42 @@ export class NginxMetrics {
 
   /** Resolves with the parts of a scrape. */
   async texts(): Promise<readonly Iterable<string>[]> {
-    await waitAtMost(this.#collect(), COLLECT_MS);
+    const [connections] = await Promise.all([
+      this.#connectionText(),
+      waitAtMost(this.#collect(), COLLECT_MS),
+    ]);
+    const certificates = this.#reportsCertificates() ? certificateText(this.#configuration, this.#class) : '';
+    return [[await this.#processText(), connections, certificates], this.#series.text()];
+  }
+
+  /** A worker that does not respond in time is missing from the states other than `active`. */
+  async #connectionText(): Promise<string> {
+    const states = { active: this.#pool.openConnections(), reading: 0, writing: 0, waiting: 0 };
+    const calls = this.#pool.callEach(CONNECTION_STATES, undefined).map(async (call) => {
+      const { reading, writing, waiting } = await call;
+      states.reading += reading;
+      states.writing += writing;
+      states.waiting += waiting;
+    });
+    await waitAtMost(Promise.allSettled(calls), COLLECT_MS);
+    const blocks = this.#pool.blocks();
+    const refused = sum(blocks.map((block) => block.read('connectionsRefused')));
+    const accepted = sum(blocks.map((block) => block.read('connectionsAccepted')));
+    const name = `${PREFIX}nginx_process_connections`;
+    const byState = (metric: string, values: Readonly<Record<string, number>>): string[] =>
+      Object.entries(values).map(([state, value]) =>
+        lineOf(metric, `${this.#labels},state="${state}"`, value),
+      );
     return [
-      [await this.#processText(), certificateText(this.#configuration, this.#class)],
-      this.#series.text(),
-    ];
+      headerOf({ name, type: 'gauge', help: 'Open client connections' }),
+      ...byState(name, states),
+      headerOf({
+        name: `${name}_total`,
+        type: 'counter',
+        help: 'Accepted connections, and those that were not refused',
+      }),
+      ...byState(`${name}_total`, { accepted, handled: accepted - refused }),
+    ].join('');
   }
 
   #collect(): Promise<unknown> {
@@ -108,16 +148,6 @@ export class NginxMetrics {
       text('gauge', 'config_last_reload_successful', isServed, '1 if the latest configuration is served'),
       text('gauge', 'config_last_reload_successful_timestamp_seconds', seconds, 'Time of the last change'),
       text('counter', 'success', count, 'Applied changes of routes or policies'),
-      headerOf({
-        name: `${PREFIX}nginx_process_connections`,
-        type: 'gauge',
-        help: 'Open client connections',
-      }),
-      lineOf(
-        `${PREFIX}nginx_process_connections`,
-        `${this.#labels},state="active"`,
-        this.#pool.openConnections(),
-      ),
       text('counter', 'nginx_process_requests_total', this.#requests, 'Requests to all routes'),
       text('counter', 'nginx_process_cpu_seconds_total', (user + system) / 1e6, 'CPU time of the process'),
       text('gauge', 'nginx_process_resident_memory_bytes', process.memoryUsage.rss(), 'Resident memory'),

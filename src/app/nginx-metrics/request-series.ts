@@ -26,7 +26,9 @@ const ingressKeyOf = ({ namespace, ingress }: IngressLocation): string => `${nam
 const pathKeyOf = (location: IngressLocation): string =>
   `${ingressKeyOf(location)} ${location.host} ${location.path}`;
 const locationsOf = (routes: Iterable<HttpRoute>): readonly IngressLocation[] =>
-  [...routes].flatMap(({ rules }) => rules.flatMap(({ location }) => location ?? []));
+  [...routes]
+    .flatMap(({ rules }) => rules.flatMap(({ location }) => location ?? []))
+    .flatMap((location) => location.hosts?.map((host) => ({ ...location, host })) ?? location);
 
 /** Sums the counts of all workers for each Ingress path that is being served. */
 export class RequestSeries {
@@ -56,7 +58,8 @@ export class RequestSeries {
   /** Returns the number of requests that a limit has left out of the histograms, or of all series. */
   add({ labelSets, rows, dropped }: NginxBatch): number {
     let exceeding = dropped;
-    for (const [index, labelSet] of labelSets.entries()) {
+    for (const [index, { host, ...given }] of labelSets.entries()) {
+      const labelSet = host === undefined ? given : { ...given, location: { ...given.location, host } };
       const path = pathKeyOf(labelSet.location);
       // A request can outlast its Ingress.
       if (!this.#rules.has(path)) continue;

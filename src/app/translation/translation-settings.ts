@@ -99,6 +99,7 @@ export function translationSettings(options: Options, input: Input['type'] = 'fi
     replica: replicaOf(kubernetes),
     sharedServices: kubernetes.sharedServices,
     allowsExternalNames: kubernetes.allowsExternalNames,
+    namesLocations: ingressSettings(options).namesLocations === true,
     ingress: { ...ingressSettings(options), ...ingressBodyLimits(options) },
     bodyLimits: new Map(
       Object.entries(options.listeners).map(([key, one]) => [key, one.maxRequestBodyBytes ?? -1]),

@@ -8,6 +8,7 @@ import { TrafficCounters } from '../../shared/telemetry/traffic-counters.js';
 import { releaseCompileCache } from '../../shared/util/process/compile-cache.js';
 import { collectWhenIdle, compactHeap } from '../../shared/util/process/heap.js';
 import { flushAccessLog } from '../../engine/observability/access-log/access-log-writer.js';
+import { CONNECTION_STATES } from '../../engine/observability/nginx/connection-states.js';
 import { TAKE_NGINX_BATCH } from '../../engine/observability/nginx/nginx-recorder.js';
 import { DataPlane } from '../../engine/runtime/data-plane/data-plane.js';
 import { joinQueues } from '../../engine/pipeline/exchange/queue/queue-memory.js';
@@ -139,6 +140,7 @@ channel.respond(PURGE, (request) => administration.purge(request));
 channel.respond(SURVEY, (request) => administration.survey(request));
 channel.respond(MISSES, (namespace) => administration.misses(namespace));
 channel.respond(QUERIES, () => administration.queries());
+channel.respond(CONNECTION_STATES, () => dataPlane.connectionStates());
 channel.respond(TAKE_NGINX_BATCH, () => dataPlane.nginxRecorder?.take());
 channel.respond(INSPECT, ({ url, namespace }) => administration.inspect(url, namespace));
 channel.respond(CONNECT_TIER, ({ cache, ...connection }) => {

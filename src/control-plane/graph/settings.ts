@@ -30,6 +30,8 @@ export interface GraphSettings {
   readonly sharedServices?: readonly string[];
   /** Whether Services of type ExternalName can be backends. */
   readonly allowsExternalNames?: boolean;
+  /** See `IngressSettings.namesLocations`. It applies to the routes that were made from Ingresses. */
+  readonly namesLocations?: boolean;
   /** The certificate of a listener that uses ACME, self-signed until one is issued. Absent in a cluster. */
   readonly automaticCertificate?: (hostname: string) => PemPair;
 }

@@ -14,6 +14,7 @@ import {
   REQUIRED_POLICIES,
   resemblesRequiredPolicies,
 } from '../apis/ingress/required-policies-annotation.js';
+import { INGRESS_PATHS, ingressPathsOf } from '../apis/ingress/origin-annotations.js';
 import { classNameOf, type Ingress, serviceNamesOf } from '../apis/ingress/ingress.js';
 import { keyOf, type KubernetesObject } from '../apis/meta.js';
 import type { ObjectRef } from '../apis/object-ref.js';
@@ -80,7 +81,7 @@ function mistakesOf({ kind, namespace, name }: ObjectRef, cluster: ClusterSnapsh
   const ingress = kind === 'Ingress' ? cluster.Ingress.get(key) : undefined;
   if (ingress) return [...misspelled(ingress, cluster), ...misplaced(ingress, cluster)];
   const object = kind === 'Gateway' || kind.endsWith('Route') ? cluster[kind].get(key) : undefined;
-  return accessAnnotationsOf(object).flatMap(({ key: written, field, meant }) => {
+  const mistakes = accessAnnotationsOf(object).flatMap(({ key: written, field, meant }) => {
     if (meant === REQUIRED_POLICIES) return unreadRequirement(kind, written, field);
     return {
       field,
@@ -88,7 +89,15 @@ function mistakesOf({ kind, namespace, name }: ObjectRef, cluster: ClusterSnapsh
       fix: 'Replace the annotation with a TricksterTrafficPolicy.',
     };
   });
+  return object && !ingressPathsOf(object.metadata) ? [...mistakes, MALFORMED_PATHS] : mistakes;
 }
+
+const PATHS_FIELD = `metadata.annotations["${INGRESS_PATHS}"]`;
+const MALFORMED_PATHS: Mistake = {
+  field: PATHS_FIELD,
+  cause: `${PATHS_FIELD} is not the JSON that migrate writes, so the metrics of ingress-nginx may have other labels`,
+  fix: 'Restore the value that migrate printed, or remove the annotation.',
+};
 
 function unreadRequirement(kind: string, key: string, field: string): readonly Mistake[] {
   const isRead = kind === 'HTTPRoute' || kind === 'GRPCRoute';

@@ -275,10 +275,11 @@ function isExempt({ matches }: HttpRule, { settings }: TricksterTrafficNode): bo
  * Invariant 6: fail closed. A client that would have been denied must not get in because the control is
  * unusable.
  */
-export function closeRule({ index, name, matches }: HttpRule, reason: string): HttpRule {
+export function closeRule({ index, name, matches, location }: HttpRule, reason: string): HttpRule {
   return {
     index,
     ...(name !== undefined && { name }),
+    ...(location && { location }),
     matches,
     filters: [],
     backends: [],

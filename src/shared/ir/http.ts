@@ -75,7 +75,7 @@ export interface HttpRule {
   readonly buffersRequests?: boolean;
   /** Its requests are omitted from the access log. */
   readonly isUnlogged?: boolean;
-  /** Only the rules of Ingresses have a location, and only while the metrics or the access log need it. */
+  /** Only the rules of Ingresses and of their converted routes have a location, while the metrics or the access log need it. */
   readonly location?: IngressLocation;
   readonly sessionPersistence?: SessionPersistence;
   readonly sessionIdentity?: SessionIdentity;
@@ -91,6 +91,8 @@ export interface IngressLocation {
   readonly ingress: string;
   /** `_` for a rule without a host. */
   readonly host: string;
+  /** All hosts, if a route that was made from an Ingress has several. */
+  readonly hosts?: readonly string[];
   readonly path: string;
   readonly service: string;
   /** `namespace-service-port`, with the port as the Ingress names it. */

@@ -96,12 +96,15 @@ const WORKER_LAYOUT = {
   delaySeconds: WORKER_CELLS + 4,
   connectionsEvicted: WORKER_CELLS + 5,
   connectionsShed: WORKER_CELLS + 6,
+  /** Of all listeners, including those that are gone. */
+  connectionsAccepted: WORKER_CELLS + 7,
+  connectionsRefused: WORKER_CELLS + 8,
   /** One slot for each of {@link CACHE_STATUSES}. */
-  cacheResults: WORKER_CELLS + 7,
+  cacheResults: WORKER_CELLS + 9,
   /** Likewise, for the bytes of response bodies. */
-  cacheBytes: WORKER_CELLS + 7 + CACHE_STATUSES.length,
+  cacheBytes: WORKER_CELLS + 9 + CACHE_STATUSES.length,
   /** Requests to rules with caching enabled. */
-  cacheRequests: WORKER_CELLS + 7 + 2 * CACHE_STATUSES.length,
+  cacheRequests: WORKER_CELLS + 9 + 2 * CACHE_STATUSES.length,
 } as const;
 /** After these fields, one slot for each cause. */
 const CAUSE_SLOTS = new Map(

@@ -1,6 +1,7 @@
 /** Finds the alerts, autoscalers and canaries that would lose the metrics of ingress-nginx, for `migrate --report`. */
 import type { Options } from '../../options/schema.js';
 import { isRecord, recordOf, recordsOf } from '../../shared/util/is-record.js';
+import { describeLostLabels, HONOR_LABELS } from './lost-labels.js';
 import { printable } from './terminal-text.js';
 
 /** The kinds that hold queries. A Canary of Flagger has built-in queries, and can name MetricTemplates. */
@@ -9,6 +10,8 @@ export const MONITORING_KINDS = [
   { kind: 'ScaledObject', resource: 'scaledobjects.keda.sh', version: 'v1alpha1' },
   { kind: 'MetricTemplate', resource: 'metrictemplates.flagger.app', version: 'v1beta1' },
   { kind: 'Canary', resource: 'canaries.flagger.app', version: 'v1beta1' },
+  { kind: 'AnalysisTemplate', resource: 'analysistemplates.argoproj.io', version: 'v1alpha1' },
+  { kind: 'ClusterAnalysisTemplate', resource: 'clusteranalysistemplates.argoproj.io', version: 'v1alpha1' },
 ] as const;
 
 interface MonitoringObjects {
@@ -24,15 +27,13 @@ const PREFIX = 'nginx_ingress_controller_';
 export const EXPOSED_METRICS =
   `requests request_duration_seconds response_duration_seconds request_size response_size
   ssl_expire_time_seconds success config_hash config_last_reload_successful config_last_reload_successful_timestamp_seconds
-  nginx_process_connections nginx_process_requests_total nginx_process_cpu_seconds_total
+  nginx_process_connections nginx_process_connections_total nginx_process_requests_total nginx_process_cpu_seconds_total
   nginx_process_resident_memory_bytes`.split(/\s+/);
-const UNLESS_LABELS_MATCH =
-  "unless its labels match the gateway's scrape. Check job, namespace and state; Flagger needs honorLabels";
 const METRIC = new RegExp(`(?<![\\w:])${PREFIX}(\\w*)`, 'g');
 
 const namespaceOf = ({ metadata }: Json): unknown => recordOf(metadata)['namespace'] ?? 'default';
 const labelOf = (kind: unknown, namespace: unknown, name: unknown): string =>
-  `${String(kind)} ${String(namespace)}/${String(name)}`;
+  `${String(kind)} ${kind === 'ClusterAnalysisTemplate' ? '' : `${String(namespace)}/`}${String(name)}`;
 
 export function isMonitoringObject({ kind, apiVersion }: Json): boolean {
   const [group] = String(apiVersion).split('/');
@@ -49,14 +50,18 @@ export function describeLostMonitoring(
       .map((one) => [labelOf(one['kind'], namespaceOf(one), recordOf(one['metadata'])['name']), one]),
   );
   const dependents = [...byLabel].flatMap(([label, object]) => {
-    const used = [...new Set(metricsOf(object, byLabel))];
-    const absent = used.filter(
+    const uses = usesOf(object, byLabel);
+    const absent = [...new Set(uses.map(({ metric }) => metric))].filter(
       (name) => name !== '' && !EXPOSED_METRICS.includes(name.replace(/_(?:bucket|sum|count)$/, '')),
     );
-    if (absent.length > 0)
-      return `${label}: uses ${PREFIX}${absent.join(`, ${PREFIX}`)}, which the gateway does not have.`;
-    const condition = ingress.nginxMetrics ? UNLESS_LABELS_MATCH : 'without nginx_metrics';
-    return used.length > 0 ? `${label}: loses its data ${condition}.` : [];
+    const losses = [
+      ...(absent.length > 0
+        ? [`uses ${PREFIX}${absent.join(`, ${PREFIX}`)}, which the gateway does not have`]
+        : []),
+      ...(uses.length > 0 && !ingress.nginxMetrics ? ['loses its data without nginx_metrics'] : []),
+      ...new Set(uses.flatMap(({ losses: ofLabels }) => ofLabels)),
+    ];
+    return losses.length > 0 ? `${label}: ${losses.join('; ')}.` : [];
   });
   return [
     ...(ingress.nginxMetrics
@@ -76,21 +81,41 @@ export function describeLostMonitoring(
   ];
 }
 
-/** The names of the metrics of ingress-nginx that an object queries, without their prefix. */
-function metricsOf(object: Json, byLabel: ReadonlyMap<string, Json>): readonly string[] {
+/** One mention of a metric of ingress-nginx. */
+interface Use {
+  /** Without the prefix. */
+  readonly metric: string;
+  /** What its label matchers would miss. */
+  readonly losses: readonly string[];
+}
+
+const BUILT_IN_CHECK: Use = {
+  metric: 'requests',
+  losses: [`the label namespace of Flagger's checks ${HONOR_LABELS}`],
+};
+
+function textsOf(value: unknown): readonly string[] {
+  if (typeof value === 'string') return [value];
+  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(textsOf) : [];
+}
+
+function usesOf(object: Json, byLabel: ReadonlyMap<string, Json>): readonly Use[] {
   const spec = recordOf(object['spec']);
-  // A line break before a name is `\n` in JSON, which would look like a part of the name.
-  const text = JSON.stringify(spec).replace(/\\./g, ' ');
-  const queried = Array.from(text.matchAll(METRIC), ([, name = '']) => name);
+  const queried = textsOf(spec).flatMap((text) =>
+    Array.from(text.matchAll(METRIC), ({ 0: whole, 1: metric = '', index }) => ({
+      metric,
+      losses: describeLostLabels(text.slice(index + whole.length)),
+    })),
+  );
   if (object['kind'] !== 'Canary') return queried;
   // A Canary without a provider uses Flagger's default, which is assumed to be nginx if the Canary has an `ingressRef`.
   const isOfNginx = (spec['provider'] ?? (spec['ingressRef'] === undefined ? '' : 'nginx')) === 'nginx';
   const checks = recordsOf(recordOf(spec['analysis'])['metrics']).flatMap(({ templateRef, query }) => {
-    if (!isRecord(templateRef)) return isOfNginx && query === undefined ? 'requests' : [];
+    if (!isRecord(templateRef)) return isOfNginx && query === undefined ? BUILT_IN_CHECK : [];
     const template = byLabel.get(
       labelOf('MetricTemplate', templateRef['namespace'] ?? namespaceOf(object), templateRef['name']),
     );
-    return template ? metricsOf(template, byLabel) : [];
+    return template ? usesOf(template, byLabel) : [];
   });
   return [...queried, ...checks];
 }

@@ -37,6 +37,7 @@ describe('the metrics of ingress-nginx', function () {
   add('sized');
   const rooted = add('rooted', 'app-root: /app', { paths: { '/': 'Prefix', '/foo/': 'Prefix' } });
   add('nocert', '', { spec: 'tls: [{hosts: [nocert.test], secretName: missing}]' });
+  const closed = add('closed', '{auth-type: basic, auth-secret: missing}');
   const doomed = add('doomed');
   fixture.add(k8s.tlsSecret('shop/site', certificate));
 
@@ -107,6 +108,39 @@ describe('the metrics of ingress-nginx', function () {
     expect(await requestsOf('slow', 'status')).to.deep.equal(['499 1']);
     expect(await requestsOf('denied', 'status')).to.deep.equal(['403 1']);
     expect(await requestsOf('secure', 'service', 'status')).to.deep.equal(['web 200 1', 'web 308 1']);
+  });
+
+  it('count the 500 of an Ingress that fails closed', async () => {
+    await closed.sendRequest();
+    expect(await requestsOf('closed', 'service', 'status')).to.deep.equal(['web 500 1']);
+  });
+
+  it('count connections by their state, and in total', async () => {
+    const read = async (metric: string) =>
+      Object.fromEntries((await samplesOf(metric)).map(({ labels, value }) => [labels['state']!, value]));
+    const [before, totals] = [
+      await read('nginx_process_connections'),
+      await read('nginx_process_connections_total'),
+    ];
+    const head = (path: string) => `GET ${path} HTTP/1.1\r\nHost: main.test\r\nX-Next: never\r\n`;
+    const sent = [
+      head('/'),
+      ...Array<string>(2).fill(`${head('/hang')}\r\n`),
+      ...Array<string>(3).fill(`${head('/')}\r\n`),
+    ];
+    const sockets = sent.map((bytes) => {
+      const socket = connect(fixture.ports.http, '127.0.0.1').resume();
+      socket.write(bytes);
+      return socket;
+    });
+    await until(async () => {
+      const { reading, writing, waiting, active } = await read('nginx_process_connections');
+      return reading === 1 && writing === 2 && waiting! >= 3 && active === reading + writing + waiting!;
+    });
+    expect(before).to.include({ reading: 0, writing: 0 });
+    const accepted = totals['accepted']! + sockets.length;
+    expect(await read('nginx_process_connections_total')).to.deep.equal({ accepted, handled: accepted });
+    for (const socket of sockets) socket.destroy();
   });
 
   it('count the redirects of app-root and to a trailing slash', async () => {

@@ -13,6 +13,7 @@ import type {
   WithLocation,
 } from '../../apis/ingress/implied-names.js';
 import { trafficSettingsOf } from '../policies/backend-traffic-policy.js';
+import { originLocations } from '../../apis/ingress/origin-annotations.js';
 import type { Scope } from '../context.js';
 import type { RuleNode, RulesVerdict } from './http-rule.js';
 import { evaluateRules, resolveBackends, resolveFilters } from './rule.js';
@@ -34,8 +35,10 @@ export interface HttpRulesNode extends RulesVerdict {
 /** Resolves the references in the rules of an HTTPRoute; parents play no part. */
 export function resolveHttpRules(route: Checked<HttpRoute, RuleFaults>, scope: Scope): HttpRulesNode {
   const faults = route.check ?? checkHttpRoute(route, scope.libraries);
+  const locations = scope.settings.namesLocations === true ? originLocations(route) : [];
   const rules = route.spec.rules.map((rule, index) => {
-    const node = resolveRule(rule, index, route, scope);
+    const location = locations[index];
+    const node = resolveRule(location ? { location, ...rule } : rule, index, route, scope);
     const fault = findPatternOverflow('HTTPRoute', route, rule, scope) ?? faults[index];
     return fault ? { ...node, fault } : node;
   });

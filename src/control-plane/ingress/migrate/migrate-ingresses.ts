@@ -10,8 +10,9 @@ import { chunksOf } from '../../../shared/util/collections/collections.js';
 import { isRecord } from '../../../shared/util/is-record.js';
 import { escapeRegex } from '../../../shared/util/text/format-text.js';
 import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
-import type { HttpPathMatch, HttpRoute, ListenerSet } from '../../apis/gateway/index.js';
-import { ingressOfRoute } from '../../apis/ingress/implied-names.js';
+import type { HttpPathMatch, HttpRoute, HttpRouteRule, ListenerSet } from '../../apis/gateway/index.js';
+import { ingressOfRoute, type WithLocation } from '../../apis/ingress/implied-names.js';
+import { originAnnotations } from '../../apis/ingress/origin-annotations.js';
 import type { Ingress } from '../../apis/ingress/index.js';
 import { type Kind, KINDS } from '../../apis/kinds.js';
 import { keyOf, type KubernetesObject } from '../../apis/meta.js';
@@ -54,6 +55,21 @@ function toPlainPath(path: HttpPathMatch): HttpPathMatch {
     type: 'RegularExpression',
     value: type === 'Exact' ? literal : `${literal.replace(/\/$/, '')}(/.*)?`,
   };
+}
+
+type LocatedRule = HttpRouteRule & WithLocation;
+
+/** A route's hostnames imply the label `host`, which would keep equal rules from being merged. */
+function withoutHostLabels(route: HttpRoute): HttpRoute {
+  const rules = route.spec.rules.map((rule: LocatedRule) =>
+    rule.location ? { ...rule, location: { ...rule.location, host: '' } } : rule,
+  );
+  return { ...route, spec: { ...route.spec, rules } };
+}
+
+function withoutLocations(route: HttpRoute): HttpRoute {
+  const rules = route.spec.rules.map(({ location: _location, ...rule }: LocatedRule) => rule);
+  return { ...route, spec: { ...route.spec, rules } };
 }
 
 const PREFIX = 'cert-manager.io/';
@@ -132,7 +148,7 @@ const SHARED: readonly string[] = ['Gateway', 'ListenerSet'];
 const FIRST: readonly Kind[] = ['Gateway', 'ListenerSet', 'HTTPRoute'];
 
 export function migrateIngresses(input: ClusterSnapshot, settings: MigrationSettings): Migration {
-  const ingress = { ...settings.ingress, isConverting: true, namesLocations: false };
+  const ingress = { ...settings.ingress, isConverting: true, namesLocations: true };
   const expander = new IngressExpander(ingress, { ...settings, ignoresState: true });
   const { implied: all, ingresses, events } = expander.expand(withMissingClasses(input));
   // The content of a Secret is never printed.
@@ -156,14 +172,25 @@ export function migrateIngresses(input: ClusterSnapshot, settings: MigrationSett
   const listenerSets = new Map(
     implied.filter((one) => one.kind === 'ListenerSet').map((set) => [keyOf(set), partListeners(set)]),
   );
+  // Other Ingresses have series only with `nginx_metrics`.
+  const monitored = new Set(
+    ingresses
+      .filter((one) => one.wasServedByNginx || settings.ingress.namesLocations === true)
+      .map((one) => keyOf(one.ingress)),
+  );
   const routes = new Map<string, PlainObject[]>();
   for (const route of joinHosts(
     implied
       .filter((one) => one.kind === 'HTTPRoute')
-      .map((one) => withPlainPaths(withPlainCors(atParts(one, listenerSets)))),
+      .map((one) => withoutHostLabels(withPlainPaths(withPlainCors(atParts(one, listenerSets))))),
   )) {
     const key = `${route.metadata.namespace}/${ingressOfRoute(route.metadata.name)?.name ?? ''}`;
-    routes.set(key, [...(routes.get(key) ?? []), toPlain(route)]);
+    const annotations = monitored.has(key) ? originAnnotations(route.spec.rules) : undefined;
+    const plain = toPlain(withoutLocations(route));
+    routes.set(key, [
+      ...(routes.get(key) ?? []),
+      { ...plain, metadata: { ...plain.metadata, ...(annotations && { annotations }) } },
+    ]);
   }
   const others = KINDS.filter(({ kind }) => !FIRST.includes(kind) && kind !== 'GatewayClass').flatMap(
     ({ kind }) => implied.filter((one) => one.kind === kind),

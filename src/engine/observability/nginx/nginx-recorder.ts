@@ -36,6 +36,8 @@ const METHODS = [
 
 export interface LabelSet {
   readonly location: IngressLocation;
+  /** One of `location.hosts`. Default: `location.host`. */
+  readonly host?: string | undefined;
   readonly method: string;
   readonly status: number;
   readonly canary: string;
@@ -53,6 +55,24 @@ export interface NginxBatch {
 }
 
 export const TAKE_NGINX_BATCH = new ThreadMethod<undefined, NginxBatch | undefined>('take nginx batch');
+
+const STATUSES = 1000;
+
+/** The most specific of a route's hostnames that matches the authority. */
+function hostIndexOf(hosts: readonly string[], authority: string): number {
+  const name = authority.toLowerCase();
+  let best = 0;
+  let bestLength = 0;
+  for (let index = 0; index < hosts.length; index++) {
+    const host = hosts[index] ?? '';
+    if (name.startsWith(host) && (name.length === host.length || name[host.length] === ':')) return index;
+    if (host.length > bestLength && host.startsWith('*') && name.includes(host.slice(1))) {
+      best = index;
+      bestLength = host.length;
+    }
+  }
+  return best;
+}
 
 /** Counts the finished requests of one worker for the metrics of ingress-nginx, until the main thread takes them. */
 export class NginxRecorder {
@@ -90,7 +110,9 @@ export class NginxRecorder {
     const method = Math.max(0, METHODS.indexOf(record.originalMethod));
     const status = nginxStatusOf(record);
     const canary = canaryNameOf(record);
-    const key = (status * METHODS.length + method) * 2 + (canary === '' ? 0 : 1);
+    const { hosts } = location;
+    const host = hosts ? hostIndexOf(hosts, record.originalAuthority) : 0;
+    const key = ((host * STATUSES + status) * METHODS.length + method) * 2 + (canary === '' ? 0 : 1);
     const offsets = this.#offsets.get(location);
     const existing = offsets?.get(key);
     if (existing !== undefined) return existing;
@@ -99,7 +121,13 @@ export class NginxRecorder {
       return undefined;
     }
     const row = this.#labelSets.length * ROW_LENGTH;
-    this.#labelSets.push({ location, method: METHODS[method] ?? OTHERS, status, canary });
+    this.#labelSets.push({
+      location,
+      host: hosts?.[host],
+      method: METHODS[method] ?? OTHERS,
+      status,
+      canary,
+    });
     this.#offsets.set(location, (offsets ?? new Map<number, number>()).set(key, row));
     if (row === this.#rows.length) {
       const full = this.#rows;

@@ -124,6 +124,13 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
     return (this.#response.begun || this.#requests.body.active) && isMoving(this.#transport);
   }
 
+  /** As nginx names it. */
+  get state(): 'reading' | 'writing' | 'waiting' {
+    const { phase, buffer } = this.#requests;
+    if (phase !== AWAITING_HEAD || this.#response.pending) return 'writing';
+    return buffer.ahead ? 'reading' : 'waiting';
+  }
+
   get evictableAfterMs(): number {
     const { phase, buffer } = this.#requests;
     if (this.#response.pending) return Infinity;

@@ -127,6 +127,12 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
     return this.#connections.size;
   }
 
+  /** The number of connections that have requests. */
+  get busy(): number {
+    return [...this.#connections.keys()].filter(({ handler }) => handler && handler.idleSince === undefined)
+      .length;
+  }
+
   async bind(local: DatagramPeer, reusePort: boolean): Promise<void> {
     await this.#socket.bind(local, reusePort);
     this.#socket.reserveReceiveQueue?.(RECEIVE_QUEUE_BYTES);

@@ -22,6 +22,7 @@ import { ConnectionAcceptor, type ConnectionCounts } from '../listeners/connecti
 import { ListenerManager } from '../listeners/listener-manager.js';
 import { evictIdle } from '../../base/time/idle-connections.js';
 import { TimerWheel } from '../../base/time/timer-wheel.js';
+import type { ConnectionStates } from '../../observability/nginx/connection-states.js';
 import { NginxRecorder } from '../../observability/nginx/nginx-recorder.js';
 import { RequestTracing } from '../../observability/tracing/request-tracing.js';
 import { BufferPool } from '../../transport/buffer-pool.js';
@@ -139,6 +140,13 @@ export class DataPlane {
   /** The number of open client connections and UDP sessions. */
   get connections(): number {
     return this.#http.protocols.size + this.#http3.size + this.#streams.relays.size;
+  }
+
+  connectionStates(): ConnectionStates {
+    const states = { reading: 0, writing: 0, waiting: 0 };
+    this.#http.protocols.countStates(states);
+    this.#http3.countStates(states);
+    return states;
   }
 
   /** Applies to everything that starts from now on. */
@@ -362,6 +370,7 @@ function connectionCounts(
     opened: (listener: string) => {
       const row = observer.rowOf(listener);
       counters.countConnection(row, 'connectionsAccepted', 1);
+      counters.count('connectionsAccepted', 1);
       counters.addOpenConnections(row, 1);
     },
     passedOn: (listener: string) => {
@@ -372,6 +381,7 @@ function connectionCounts(
     },
     refused: (listener: string) => {
       counters.countConnection(observer.rowOf(listener), 'connectionsRefused', 1);
+      counters.count('connectionsRefused', 1);
     },
     handshakeFailed: (listener: string) => {
       counters.countConnection(observer.rowOf(listener), 'handshakesFailed', 1);

@@ -1,4 +1,5 @@
 import type { Listener } from '../../../shared/ir/listener.js';
+import type { ConnectionStates } from '../../observability/nginx/connection-states.js';
 import type { ListenerOutcome } from '../../../shared/ir/proxy-engine.js';
 import { messageOf } from '../../../shared/util/errors.js';
 import type { MessageBus } from '../../base/threads/message-bus.js';
@@ -42,6 +43,15 @@ export class Http3Plane {
   /** The number of open connections. */
   get size(): number {
     return [...this.#open.values()].reduce((sum, { endpoint }) => sum + endpoint.size, 0);
+  }
+
+  countStates(states: ConnectionStates): void {
+    for (const {
+      endpoint: { size, busy },
+    } of this.#open.values()) {
+      states.writing += busy;
+      states.waiting += size - busy;
+    }
   }
 
   /** Whether the listener accepts QUIC connections. */

@@ -12,6 +12,7 @@ import type {
 import { followListener } from '../listeners/follow-listener.js';
 import type { Connection } from '../../transport/transport.js';
 import { backendConnections } from '../../pipeline/exchange/attempts/backend-connections.js';
+import type { ConnectionStates } from '../../observability/nginx/connection-states.js';
 import { handOver, SHARE_OF_DELAY } from './handover.js';
 
 const WRITE_MS = 60_000;
@@ -85,6 +86,11 @@ export class ProtocolServer implements ProtocolServers {
   /** The number of open connections. */
   get size(): number {
     return this.#http1.size + this.#http2.size;
+  }
+
+  countStates(states: ConnectionStates): void {
+    for (const { state } of this.#http1.connections) states[state]++;
+    for (const { streams } of this.#http2.keys()) states[streams.size > 0 ? 'writing' : 'waiting']++;
   }
 
   /** HTTP/1.1 requests come first, because each frees two descriptors. */

@@ -130,17 +130,39 @@ describe('the verdict of migrate --report', function () {
     ]);
     expect(await subjectsWith({ nginx_metrics: true })).to.deep.equal([
       'Canary shop/built-in',
-      'Canary shop/templated',
-      'MetricTemplate shop/size',
-      'PrometheusRule ops/errors',
       'PrometheusRule ops/orphans',
-      'ScaledObject shop/web',
       'Access log',
     ]);
-    expect(await reportOn(objects, {}, { nginx_metrics: true })).to.match(
-      /shop\/web: .* unless its labels .* job, .*honorLabels/,
-    );
   });
+
+  for (const [matchers, loss] of [
+    ['job="ingress-nginx"', `job="ingress-nginx" does not select the gateway's pods`],
+    ['controller_pod =~ "nginx-.*"', `controller_pod =~ "nginx-.*" does not select the gateway's pods`],
+    [`ingress="{{args.name}}", status='502'`, "status='502' misses a failed connection, which is 503 here"],
+    ['status=~"502|503|504"', 'status=~"502|503|504" misses a missing Service, which is 500 here'],
+    [
+      'namespace="shop"',
+      `namespace="shop" names the gateway's namespace, unless its PodMonitor has honorLabels`,
+    ],
+    [
+      'job=~".*(nginx|trickster-gateway).*", pod!="", status=~"5\\\\d\\\\d", exported_namespace="shop"',
+      undefined,
+    ],
+    ['status!~"[45].*", ingress=~"(", state="waiting"', undefined],
+  ])
+    it(`names what {${matchers}} loses in the templates of Argo Rollouts`, async () => {
+      const query = `sum(nginx_ingress_controller_requests{${matchers}}) / sum(up{job="app"})`;
+      const spec = { metrics: [{ provider: { prometheus: { query } } }] };
+      const objects = [
+        toIngress({}, 0),
+        k8s.manifest('AnalysisTemplate argoproj.io/v1alpha1', 'shop/errors', spec),
+        k8s.manifest('ClusterAnalysisTemplate argoproj.io/v1alpha1', 'errors', spec),
+      ];
+      const lines =
+        (await reportOn(objects, {}, { nginx_metrics: true })).match(/^.*AnalysisTemplate.*/gm) ?? [];
+      const subjects = loss ? ['AnalysisTemplate shop/errors', 'ClusterAnalysisTemplate errors'] : [];
+      expect(lines).to.deep.equal(subjects.map((subject) => `${subject}: ${loss}.`));
+    });
 
   it('is the same for an ingress-nginx with another controller name', async () => {
     const controller = 'k8s.io/internal-ingress-nginx';
