@@ -17,5 +17,10 @@ check-dashboard: build sample-certificate ## test the dashboard in Chromium; SCR
 	@$(RUN_TYPESCRIPT) hack/dashboard/main.ts
 
 .PHONY: check-monitoring
-check-monitoring: build sample-certificate ## test the alert rules and board queries; needs prometheus and promtool
+check-monitoring: build sample-certificate build/collector/collector ## test the alert rules, queries and OTLP export; needs prometheus, promtool and Go
 	@$(RUN_TYPESCRIPT) hack/monitoring/main.ts
+
+# The tag leaves out the clients of cloud providers. Without optimization, the build takes a fraction of the time.
+build/collector/collector: $(wildcard hack/monitoring/collector/*)
+	cd hack/monitoring/collector && CGO_ENABLED=0 go build -tags remove_all_sd -trimpath -ldflags '-s -w' \
+		'-gcflags=all=-N -l -dwarf=false' -o ../../../$@ .

@@ -1,7 +1,7 @@
 /**
  * `make check-monitoring`: tests the alert rules with promtool, then runs every query of the Grafana boards and the guides against a
  * Prometheus that scrapes a gateway under load. The gateway reads its objects from a fake API server, because some
- * metrics exist only in a cluster.
+ * metrics exist only in a cluster. Last, a real OpenTelemetry Collector receives spans, logs and metrics.
  */
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
@@ -23,6 +23,7 @@ import { DemoGateway } from '../demo/demo-gateway.js';
 import { httpRoute, rule } from '../demo/shop-objects.js';
 import { startTraffic } from '../demo/shop-traffic.js';
 import { Checklist } from '../testing/checklist.js';
+import { checkCollector } from './collector-check.js';
 import { checkGuideQueries, startCanary } from './guide-queries.js';
 
 const RULES_FILE = 'config/chart/generated/alert-rules.yaml';
@@ -155,4 +156,5 @@ try {
 } finally {
   for (const cleanup of cleanups) await cleanup();
 }
+await checkCollector(list);
 list.finish();

@@ -8,6 +8,7 @@ import {
   type ParameterProblem,
   parseClassParameters,
 } from '../control-plane/graph/nodes/class-parameters.js';
+import { TRACES_PATH } from '../shared/telemetry/tracing/signals.js';
 import { messageOf, OperatorError } from '../shared/util/errors.js';
 import { configuredNames } from './configured-names.js';
 import { type OptionValues, readOptionValues } from './option-values.js';
@@ -64,8 +65,23 @@ function invalid(origin: string, problems: readonly string[]): OperatorError {
   return new OperatorError('ERR_CONFIG_INVALID', `${origin} is invalid:${list}`);
 }
 
+function* logExportConflicts({
+  accessLog: { tracer },
+  tracing,
+}: DecodedSections): Generator<ParameterProblem> {
+  if (tracer === undefined) return;
+  const key = 'access_log.tracing_name';
+  const options = tracing[tracer];
+  if (options?.provider !== 'otlp')
+    yield { key, problem: 'must name an entry of tracing with provider: otlp' };
+  else if (!new URL(options.endpoint).pathname.endsWith(TRACES_PATH))
+    yield { key, problem: `needs a tracer whose endpoint has no path, or one that ends in ${TRACES_PATH}` };
+}
+
 /** Finds conflicts between keys that are valid individually. */
-function* optionConflicts({ kubernetes, accessLog }: DecodedSections): Generator<ParameterProblem> {
+function* optionConflicts(sections: DecodedSections): Generator<ParameterProblem> {
+  const { kubernetes, accessLog } = sections;
+  yield* logExportConflicts(sections);
   for (const name of takenNames(accessLog.fields ?? {}))
     yield {
       key: `access_log.fields.${name}`,

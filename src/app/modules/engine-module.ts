@@ -9,6 +9,7 @@ import type { Logger } from '../../shared/telemetry/logger.js';
 import type { PrometheusMetrics } from '../../shared/telemetry/metrics.js';
 import { registerTraffic } from '../../shared/telemetry/traffic-metrics.js';
 import type { Tracing } from '../../shared/telemetry/tracing/tracing.js';
+import { LOG_RECORDS } from '../../engine/observability/access-log/log-forwarder.js';
 import { SPANS } from '../../engine/observability/tracing/request-tracing.js';
 import { TOKENS } from '../../control-plane/tokens.js';
 import { registerQueues } from '../../operations/diagnostics/report-queues.js';
@@ -61,6 +62,9 @@ export function engineModule(options$: BehaviorSubject<Options>): ContainerModul
           registerQueues(metrics.registry, () => pool.queues.states());
           pool.bus.subscribe(SPANS, ({ tracer, spans }) => {
             tracing.add(tracer, spans);
+          });
+          pool.bus.subscribe(LOG_RECORDS, ({ tracer, records }) => {
+            tracing.addLogs(tracer, records);
           });
           return pool;
         },

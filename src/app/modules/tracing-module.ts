@@ -21,8 +21,8 @@ export function tracingModule(version: string, options$: BehaviorSubject<Options
             print: (line) => {
               standardOutput().write('spans', line);
             },
-            count: (result, spans) => {
-              metrics.increment('tracingSpans', { result }, spans);
+            count: (signal, result, items) => {
+              metrics.increment(signal === 'span' ? 'tracingSpans' : 'tracingLogRecords', { result }, items);
             },
           });
           options$.subscribe({

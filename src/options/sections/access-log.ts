@@ -1,3 +1,5 @@
+import { Type } from '@sinclair/typebox';
+
 import {
   compileAccessLogFormat,
   compileField,
@@ -5,7 +7,13 @@ import {
 import type { AccessLogOptions } from '../../engine/observability/access-log/access-log-writer.js';
 import { named, section, value } from '../../shared/formats/options/fields.js';
 import { messageOf } from '../../shared/util/errors.js';
-import { readFlag, type Reader, readShare, readText } from '../../shared/formats/options/readers.js';
+import {
+  readFlag,
+  type Reader,
+  readName,
+  readShare,
+  readText,
+} from '../../shared/formats/options/readers.js';
 
 /** Reads a text that `compile` accepts. */
 function readCompiled(compile: (text: string) => unknown): Reader<string> {
@@ -48,11 +56,22 @@ export const accessLogSection = section(
       isLive: true,
       meaning: 'The fraction of requests to log, from 0 to 1.',
     }),
+    tracing_name: Type.Optional(
+      value(readName, {
+        isLive: true,
+        meaning:
+          'Sends the lines to the [collector of this tracer](../guides/tracing.md#export-the-access-log) instead of standard output.',
+      }),
+    ),
     users: value(readFlag, {
       default: false,
       isLive: true,
       meaning: 'Logs the name of the [authenticated](../concepts/authentication.md) user.',
     }),
   },
-  ({ sample_rate: sampleRate, ...same }): AccessLogOptions => ({ ...same, sampleRate }),
+  ({ sample_rate: sampleRate, tracing_name: tracer, ...same }): AccessLogOptions => ({
+    ...same,
+    sampleRate,
+    ...(tracer !== undefined && { tracer }),
+  }),
 );

@@ -1,3 +1,4 @@
+import { TRACES_PATH } from '../../shared/telemetry/tracing/signals.js';
 import type { TracerOptions } from '../../shared/telemetry/tracing/span.js';
 import { list, named, section, value } from '../../shared/formats/options/fields.js';
 import {
@@ -10,15 +11,13 @@ import {
   readTimeLimit,
 } from '../../shared/formats/options/readers.js';
 
-const COLLECTOR_PATH = '/v1/traces';
-
 /** Reads the collector's address: `host:port` as in Trickster, or a full URL. */
 const readEndpoint: Reader<string> = (given) => {
   const text = typeof given === 'string' ? given : '';
   const url = URL.parse(text.includes('://') ? text : `http://${text}`);
   if (url?.protocol !== 'http:' && url?.protocol !== 'https:')
     return { problem: 'must be the address of a collector, such as http://collector:4318 or collector:4318' };
-  if (url.pathname === '/') url.pathname = COLLECTOR_PATH;
+  if (url.pathname === '/') url.pathname = TRACES_PATH;
   return { value: url.href };
 };
 
@@ -29,9 +28,9 @@ const tracerSection = section(
       meaning:
         '`otlp` exports spans to a collector, `stdout` prints them, and `none` only propagates the trace context.',
     }),
-    protocol: value(oneOf(['http']), {
+    protocol: value(oneOf(['http', 'http/protobuf']), {
       default: 'http',
-      meaning: 'The export protocol: OTLP as JSON over HTTP.',
+      meaning: '`http` exports OTLP as JSON, and `http/protobuf` in its binary encoding.',
     }),
     endpoint: value(readEndpoint, {
       default: 'http://localhost:4318',
@@ -56,16 +55,17 @@ const tracerSection = section(
     tags: named(value(readText, { meaning: '' }), {
       named: 'name',
       default: {},
-      meaning: 'Attributes to add to every span.',
+      meaning: 'Attributes to add to every span and log record.',
     }),
     omit_tags: list(value(readName, { meaning: '' }), {
       default: [],
-      meaning: 'Attributes to omit from spans.',
+      meaning: 'Attributes to omit from spans and log records.',
     }),
   },
   (given): TracerOptions => ({
     provider: given.provider,
     endpoint: given.endpoint,
+    encoding: given.protocol === 'http' ? 'json' : 'protobuf',
     serviceName: given.service_name,
     timeoutMs: given.timeout,
     headers: given.headers,

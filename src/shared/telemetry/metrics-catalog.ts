@@ -404,6 +404,12 @@ export const METRICS = {
     ['policy', 'control', 'route', 'result'],
     'Requests and connections that an address, country, header or rate rule has denied, by result: blocked or detected',
   ),
+  tracingLogRecords: metric(
+    'counter',
+    'tracing_log_records_total',
+    ['result'],
+    'Lines of the access log for a collector, by result: sent, rejected or dropped',
+  ),
   tracingSpans: metric(
     'counter',
     'tracing_spans_total',

@@ -209,4 +209,15 @@ describe('one ID follows a request', function () {
     expect(parse({ a: '%Z' })).to.throw(/access_log\.fields\.a: unknown access log token %Z/);
     expect(parse({ status: '%s' })).to.throw(/access_log\.fields\.status: is a member of every JSON line/);
   });
+
+  it('refuses a tracer that cannot take the access log', () => {
+    const parse = (otel: object) => () =>
+      parseOptions(
+        JSON.stringify({ access_log: { tracing_name: 'otel' }, tracing: { otel } }),
+        'config.yaml',
+      );
+    expect(parse({ provider: 'otlp' })).not.to.throw();
+    expect(parse({ provider: 'stdout' })).to.throw(/access_log\.tracing_name: must name .* provider: otlp/);
+    expect(parse({ provider: 'otlp', endpoint: 'collector:4318/spans' })).to.throw(/ends in \/v1\/traces/);
+  });
 });

@@ -13,10 +13,13 @@ export interface AccessLogOptions extends LineSettings {
   readonly enabled: boolean;
   /** 0 to 1. */
   readonly sampleRate: number;
+  /** The tracer whose collector gets the lines instead of standard output. */
+  readonly tracer?: string;
 }
 
 export interface AccessLogSink {
-  write(line: string): unknown;
+  /** `line` ends with a line break. */
+  write(line: string, record: ExchangeRecord): unknown;
 }
 
 /** Lines are passed on in blocks of at most this many characters, or after this time. */
@@ -72,6 +75,6 @@ export class AccessLogWriter {
     if (this.#due < 1) return;
     this.#due -= 1;
     this.#time.setTime(Date.now());
-    this.#sink.write(`${this.#format(record, this.#time)}\n`);
+    this.#sink.write(`${this.#format(record, this.#time)}\n`, record);
   }
 }

@@ -13,6 +13,7 @@ import type { TrafficCounters } from '../../../shared/telemetry/traffic-counters
 import { doInBatches } from '../../../shared/util/async/steps.js';
 import { sum } from '../../../shared/util/collections/collections.js';
 import { AccessLogWriter } from '../../observability/access-log/access-log-writer.js';
+import { LogForwarder } from '../../observability/access-log/log-forwarder.js';
 import type { CacheAdministration } from '../../cache/admin/cache-administration.js';
 import type { TierConnection } from '../../cache/tiers/tier-protocol.js';
 import { useGeoContents } from '../../pipeline/exchange/client-address/client-location.js';
@@ -72,6 +73,7 @@ export class DataPlane {
   readonly #levels: NodeJS.Timeout;
   readonly #unwatchCauses: () => void;
   readonly #memoryGuard: MemoryGuard;
+  #logForwarder: LogForwarder | undefined;
   #guard: DescriptorGuard | undefined;
   #shortOfFiles: ReadonlySet<string> = new Set();
   #isShortOfMemory: NamespaceTest | undefined;
@@ -152,7 +154,10 @@ export class DataPlane {
   /** Applies to everything that starts from now on. */
   adjust({ accessLog, negativeCaches, tracers }: LiveOptions): void {
     this.#tracing.setTracers(tracers);
-    const { accessLogSink: sink } = this.#init;
+    this.#logForwarder?.flush();
+    this.#logForwarder =
+      accessLog.tracer === undefined ? undefined : new LogForwarder(this.#init.bus, accessLog.tracer);
+    const sink = this.#init.accessLogSink ?? this.#logForwarder;
     this.#observer.setAccessLog(accessLog.enabled ? new AccessLogWriter(accessLog, sink) : undefined);
     this.#caches.adjust(negativeCaches);
   }
@@ -229,6 +234,7 @@ export class DataPlane {
     this.#http3.close();
     this.#streams.close();
     await this.#http.close();
+    this.#logForwarder?.flush();
     this.#wheel.stop();
     this.#unwatchCauses();
   }

@@ -3,6 +3,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 
+import { ProtoMessage } from '../../formats/protobuf.js';
 import { doubledMs } from '../../util/async/backoff.js';
 import { messageOf } from '../../util/errors.js';
 import { isRecord } from '../../util/is-record.js';
@@ -16,8 +17,17 @@ const PAUSE = { firstMs: 1_000, maxMs: 60_000 };
 const MAX_RESPONSE_BYTES = 64 * 1024;
 const MAX_MESSAGE_LENGTH = 256;
 
+const CONTENT_TYPES = { json: 'application/json', protobuf: 'application/x-protobuf' } as const;
+
+/** The responses of both signals have this form. The count is an int64, whose low bits suffice. */
+const EXPORT_RESPONSE = new ProtoMessage<object>(
+  'ExportResponse',
+  `message ExportResponse { PartialSuccess partial_success = 1; }
+  message PartialSuccess { int32 rejected = 1; string error_message = 2; }`,
+);
+
 export type ExportOutcome =
-  /** The collector took the request, except for `rejected` spans, which must not be sent again. */
+  /** The collector took the request, except for `rejected` items, which must not be sent again. */
   | { readonly type: 'accepted'; readonly rejected: number; readonly problem?: string }
   | { readonly type: 'retryable'; readonly problem: string; readonly retryAfterMs?: number | undefined }
   | { readonly type: 'refused'; readonly problem: string };
@@ -45,24 +55,24 @@ export function pauseMsOf(attempts: number, retryAfterMs: number | undefined): n
 }
 
 /** Never rejects. */
-export async function postSpans(json: string, options: TracerOptions): Promise<ExportOutcome> {
-  const { endpoint, headers, timeoutMs, isCompressed } = options;
+export async function postBatch(batch: string | Buffer, options: TracerOptions): Promise<ExportOutcome> {
+  const { endpoint, headers, timeoutMs, isCompressed, encoding } = options;
   try {
     const response = await fetch(endpoint, {
       method: 'POST',
       headers: {
-        'content-type': 'application/json',
+        'content-type': CONTENT_TYPES[encoding],
         ...(isCompressed && { 'content-encoding': 'gzip' }),
         ...headers,
       },
-      body: isCompressed ? await compress(json) : json,
+      body: isCompressed ? await compress(batch) : batch,
       signal: AbortSignal.timeout(timeoutMs),
       redirect: 'manual',
     });
     return outcomeOfResponse(
       response.status,
       response.headers.get('retry-after') ?? '',
-      await readJson(response),
+      await readBody(response, encoding),
     );
   } catch (error) {
     const cause = error instanceof Error && error.cause !== undefined ? error.cause : error;
@@ -78,8 +88,8 @@ export function outcomeOfResponse(status: number, retryAfter: string, body?: unk
     : { type: 'refused', problem };
 }
 
-/** Undefined for a body that is too large, broken or not JSON. The status alone then decides. */
-async function readJson({ body }: Response): Promise<unknown> {
+/** Undefined for a body that is too large, broken or in another encoding. The status alone then decides. */
+async function readBody({ body }: Response, encoding: TracerOptions['encoding']): Promise<unknown> {
   const chunks: Uint8Array[] = [];
   let length = 0;
   try {
@@ -87,7 +97,8 @@ async function readJson({ body }: Response): Promise<unknown> {
       if (!(chunk instanceof Uint8Array) || (length += chunk.length) > MAX_RESPONSE_BYTES) return undefined;
       chunks.push(chunk);
     }
-    return JSON.parse(Buffer.concat(chunks).toString());
+    const bytes = Buffer.concat(chunks);
+    return encoding === 'json' ? JSON.parse(bytes.toString()) : EXPORT_RESPONSE.decode(bytes);
   } catch {
     return undefined;
   }
@@ -97,12 +108,12 @@ function partialSuccessOf(body: unknown): { readonly rejected: number; readonly 
   const partial = isRecord(body) ? body['partialSuccess'] : undefined;
   if (!isRecord(partial)) return { rejected: 0 };
   // An int64 is a string in JSON, but a number is valid as well.
-  const rejected = Number(partial['rejectedSpans']);
+  const rejected = Number(partial['rejectedSpans'] ?? partial['rejectedLogRecords'] ?? partial['rejected']);
   if (!Number.isInteger(rejected) || rejected <= 0) return { rejected: 0 };
   const message = partial['errorMessage'];
   const reason =
     typeof message === 'string' && message !== '' ? `: ${message.slice(0, MAX_MESSAGE_LENGTH)}` : '';
-  return { rejected, problem: `the collector rejected spans${reason}` };
+  return { rejected, problem: `the collector rejected a part of the batch${reason}` };
 }
 
 /** Seconds or a date (RFC 9110 section 10.2.3). */

@@ -1,18 +1,47 @@
-/** Spans as an `ExportTraceServiceRequest` of OTLP 1.x. Its two encodings differ only in the form of IDs. */
+/** Spans and log records as the export requests of OTLP 1.x. Its two encodings differ only in the form of IDs. */
 import { ProtoMessage } from '../../formats/protobuf.js';
+import type { LogRecord } from './log-record.js';
 import type { Span } from './span.js';
 
 /** `SpanKind` and `StatusCode` of the OpenTelemetry protocol. */
 const KINDS = { internal: 1, server: 2, client: 3 } as const;
 const ERROR = 2;
 
+/** `SeverityNumber` and `LogRecordFlags`. */
+const INFO = 9;
+const SAMPLED = 1;
+const SCOPE = { name: 'trickster-gateway' };
+
+const COMMON = `message Resource { repeated KeyValue attributes = 1; }
+  message InstrumentationScope { string name = 1; }
+  message KeyValue { string key = 1; AnyValue value = 2; }
+  message AnyValue {
+    oneof value { string string_value = 1; bool bool_value = 2; int64 int_value = 3; double double_value = 4; }
+  }`;
+
+const LOGS_REQUEST = new ProtoMessage<object>(
+  'ExportLogsServiceRequest',
+  `message ExportLogsServiceRequest { repeated ResourceLogs resource_logs = 1; }
+  message ResourceLogs { Resource resource = 1; repeated ScopeLogs scope_logs = 2; }
+  message ScopeLogs { InstrumentationScope scope = 1; repeated LogRecord log_records = 2; }
+  message LogRecord {
+    fixed64 time_unix_nano = 1;
+    int32 severity_number = 2;
+    AnyValue body = 5;
+    repeated KeyValue attributes = 6;
+    fixed32 flags = 8;
+    bytes trace_id = 9;
+    bytes span_id = 10;
+    fixed64 observed_time_unix_nano = 11;
+  }
+  ${COMMON}`,
+);
+
 const EXPORT_REQUEST = new ProtoMessage<object>(
   'ExportTraceServiceRequest',
   `message ExportTraceServiceRequest { repeated ResourceSpans resource_spans = 1; }
   message ResourceSpans { Resource resource = 1; repeated ScopeSpans scope_spans = 2; }
-  message Resource { repeated KeyValue attributes = 1; }
   message ScopeSpans { InstrumentationScope scope = 1; repeated Span spans = 2; }
-  message InstrumentationScope { string name = 1; }
   message Span {
     bytes trace_id = 1;
     bytes span_id = 2;
@@ -26,10 +55,7 @@ const EXPORT_REQUEST = new ProtoMessage<object>(
     Status status = 15;
   }
   message Status { string message = 2; int32 code = 3; }
-  message KeyValue { string key = 1; AnyValue value = 2; }
-  message AnyValue {
-    oneof value { string string_value = 1; bool bool_value = 2; int64 int_value = 3; double double_value = 4; }
-  }`,
+  ${COMMON}`,
 );
 
 type EncodeId = (hex: string) => string | Buffer;
@@ -42,14 +68,41 @@ export function toOtlpProtobuf(spans: readonly Span[], resource: Span['attribute
   return EXPORT_REQUEST.encode(toRequest(spans, resource, (hex) => Buffer.from(hex, 'hex')));
 }
 
+export function toOtlpLogsJson(records: readonly LogRecord[], resource: Span['attributes']): string {
+  return JSON.stringify(toLogsRequest(records, resource, (hex) => hex));
+}
+
+export function toOtlpLogsProtobuf(records: readonly LogRecord[], resource: Span['attributes']): Buffer {
+  return LOGS_REQUEST.encode(toLogsRequest(records, resource, (hex) => Buffer.from(hex, 'hex')));
+}
+
+function toLogsRequest(
+  records: readonly LogRecord[],
+  resource: Span['attributes'],
+  encodeId: EncodeId,
+): object {
+  const logRecords = records.map(({ timeMs, body, traceId, spanId, attributes }) => ({
+    timeUnixNano: toNanoseconds(timeMs),
+    observedTimeUnixNano: toNanoseconds(timeMs),
+    severityNumber: INFO,
+    body: toValue(body),
+    attributes: toAttributes(attributes),
+    ...(traceId !== undefined && { traceId: encodeId(traceId) }),
+    ...(spanId !== undefined && { spanId: encodeId(spanId), flags: SAMPLED }),
+  }));
+  return {
+    resourceLogs: [
+      { resource: { attributes: toAttributes(resource) }, scopeLogs: [{ scope: SCOPE, logRecords }] },
+    ],
+  };
+}
+
 function toRequest(spans: readonly Span[], resource: Span['attributes'], encodeId: EncodeId): object {
   return {
     resourceSpans: [
       {
         resource: { attributes: toAttributes(resource) },
-        scopeSpans: [
-          { scope: { name: 'trickster-gateway' }, spans: spans.map((span) => toSpan(span, encodeId)) },
-        ],
+        scopeSpans: [{ scope: SCOPE, spans: spans.map((span) => toSpan(span, encodeId)) }],
       },
     ],
   };

@@ -4,13 +4,14 @@ export interface TracerOptions {
   readonly provider: 'otlp' | 'stdout' | 'none';
   /** Address that spans are posted to. */
   readonly endpoint: string;
+  readonly encoding: 'json' | 'protobuf';
   readonly serviceName: string;
   readonly timeoutMs: number;
   readonly headers: Readonly<Record<string, string>>;
   readonly isCompressed: boolean;
   /** Share of the requests without a trace of their own that begin one; the others follow their client. */
   readonly sampleRate: number;
-  /** Added to each span. */
+  /** Added to each span and log record. */
   readonly tags: Readonly<Record<string, string>>;
   /** Names of attributes that are left out. */
   readonly omittedTags: readonly string[];

@@ -1,4 +1,6 @@
-import { SpanExporter, type SpanExporterContext } from './span-exporter.js';
+import { Exporter, type ExporterContext } from './exporter.js';
+import type { LogRecord } from './log-record.js';
+import { LOG_SIGNAL, SPAN_SIGNAL } from './signals.js';
 import type { Span, Tracers } from './span.js';
 
 /** Where finished spans go, by tracer. */
@@ -6,13 +8,19 @@ export interface SpanSink {
   add(tracer: string, spans: readonly Span[]): void;
 }
 
+/** Each signal has its own queue, so that a collector which takes no logs still gets every span. */
+interface Exporters {
+  readonly spans: Exporter<Span>;
+  readonly logs: Exporter<LogRecord>;
+}
+
 /** The tracers of the configuration file as they are now. */
 export class Tracing implements SpanSink {
-  readonly #context: Omit<SpanExporterContext, 'tracer'>;
+  readonly #context: Omit<ExporterContext, 'tracer'>;
   #options: Tracers = {};
-  #exporters: ReadonlyMap<string, SpanExporter> = new Map();
+  #exporters: ReadonlyMap<string, Exporters> = new Map();
 
-  constructor(context: Omit<SpanExporterContext, 'tracer'>) {
+  constructor(context: Omit<ExporterContext, 'tracer'>) {
     this.#context = context;
   }
 
@@ -22,19 +30,34 @@ export class Tracing implements SpanSink {
     this.#exporters = new Map(
       Object.entries(tracers).map(([tracer, options]) => {
         const known = this.#options[tracer] === options ? before.get(tracer) : undefined;
-        return [tracer, known ?? new SpanExporter(options, { ...this.#context, tracer })];
+        const context = { ...this.#context, tracer };
+        return [
+          tracer,
+          known ?? {
+            spans: new Exporter(SPAN_SIGNAL, options, context),
+            logs: new Exporter(LOG_SIGNAL, options, context),
+          },
+        ];
       }),
     );
     const kept = new Set(this.#exporters.values());
-    for (const exporter of before.values()) if (!kept.has(exporter)) void exporter.close();
+    for (const exporters of before.values()) if (!kept.has(exporters)) void closeBoth(exporters);
     this.#options = tracers;
   }
 
   add(tracer: string, spans: readonly Span[]): void {
-    this.#exporters.get(tracer)?.add(spans);
+    this.#exporters.get(tracer)?.spans.add(spans);
+  }
+
+  addLogs(tracer: string, records: readonly LogRecord[]): void {
+    this.#exporters.get(tracer)?.logs.add(records);
   }
 
   async close(): Promise<void> {
-    await Promise.all([...this.#exporters.values()].map((exporter) => exporter.close()));
+    await Promise.all([...this.#exporters.values()].map(closeBoth));
   }
+}
+
+function closeBoth({ spans, logs }: Exporters): Promise<unknown> {
+  return Promise.all([spans.close(), logs.close()]);
 }

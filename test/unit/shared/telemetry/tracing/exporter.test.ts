@@ -3,8 +3,9 @@ import type { AddressInfo } from 'node:net';
 import { expect } from 'chai';
 
 import { createLogger } from '../../../../../src/shared/telemetry/logger.js';
-import { postSpans } from '../../../../../src/shared/telemetry/tracing/otlp-client.js';
-import { SpanExporter } from '../../../../../src/shared/telemetry/tracing/span-exporter.js';
+import { postBatch } from '../../../../../src/shared/telemetry/tracing/otlp-client.js';
+import { Exporter, type ExporterContext } from '../../../../../src/shared/telemetry/tracing/exporter.js';
+import { LOG_SIGNAL, SPAN_SIGNAL } from '../../../../../src/shared/telemetry/tracing/signals.js';
 import type { Span, TracerOptions } from '../../../../../src/shared/telemetry/tracing/span.js';
 import { freePort } from '../../../../support/free-port.js';
 import { once, until } from '../../../../support/until.js';
@@ -20,7 +21,7 @@ const SPAN: Span = {
 };
 const FULL_BATCH = Array.from({ length: 512 }, () => SPAN);
 
-describe('the export of spans', function () {
+describe('the export of spans and log records', function () {
   this.timeout(20_000);
 
   let collector: Server;
@@ -28,12 +29,15 @@ describe('the export of spans', function () {
   let script: { status: number; headers?: Record<string, string>; body?: string }[];
   let arrivals: number[];
   let counts: Record<string, number>;
-  let exporter: SpanExporter;
+  let exporter: Exporter<Span>;
+  let context: ExporterContext;
+  let paths: string[];
 
   beforeEach(async () => {
-    [script, arrivals, counts] = [[], [], {}];
+    [script, arrivals, paths, counts] = [[], [], [], {}];
     collector = createServer((request, response) => {
       const { status, headers, body } = script.shift() ?? { status: 200 };
+      paths.push(request.url!);
       arrivals.push(performance.now());
       request.resume().on('end', () => response.writeHead(status, headers).end(body));
     }).listen(0, '127.0.0.1');
@@ -41,6 +45,7 @@ describe('the export of spans', function () {
     options = {
       provider: 'otlp',
       endpoint: `http://127.0.0.1:${(collector.address() as AddressInfo).port}/v1/traces`,
+      encoding: 'json',
       serviceName: 'test',
       timeoutMs: 10_000,
       headers: {},
@@ -49,13 +54,14 @@ describe('the export of spans', function () {
       tags: {},
       omittedTags: [],
     };
-    exporter = new SpanExporter(options, {
+    context = {
       tracer: 'test',
       version: '1',
       logger: createLogger('silent'),
       print: () => undefined,
-      count: (result, spans) => (counts[result] = (counts[result] ?? 0) + spans),
-    });
+      count: (_signal, result, items) => (counts[result] = (counts[result] ?? 0) + items),
+    };
+    exporter = new Exporter(SPAN_SIGNAL, options, context);
   });
 
   afterEach(() => {
@@ -67,11 +73,11 @@ describe('the export of spans', function () {
     const retried: number[] = [];
     for (const status of [302, 400, 401, 413, 429, 500, 502, 503, 504]) {
       script.push({ status });
-      if ((await postSpans('{}', options)).type === 'retryable') retried.push(status);
+      if ((await postBatch('{}', options)).type === 'retryable') retried.push(status);
     }
     expect(retried).to.deep.equal([429, 502, 503, 504]);
     const endpoint = `http://127.0.0.1:${await freePort()}/`;
-    expect((await postSpans('{}', { ...options, endpoint })).type).to.equal('retryable');
+    expect((await postBatch('{}', { ...options, endpoint })).type).to.equal('retryable');
   });
 
   it('waits for Retry-After, however many spans arrive meanwhile, and loses none', async () => {
@@ -90,6 +96,27 @@ describe('the export of spans', function () {
     await until(() => arrivals.length > 0);
     await exporter.close();
     expect(counts).to.deep.equal({ sent: 513 });
+  });
+
+  it('counts what a collector rejects in a protobuf response', async () => {
+    script.push({ status: 200, body: '\x0a\x02\x08\x02' });
+    exporter = new Exporter(SPAN_SIGNAL, { ...options, encoding: 'protobuf' }, context);
+    exporter.add([SPAN, SPAN, SPAN]);
+    await exporter.close();
+    expect(counts).to.deep.equal({ sent: 1, rejected: 2 });
+  });
+
+  it('limits the length of queued log records, and sends them beside the path of spans', async () => {
+    script.push({ status: 200, body: '{"partialSuccess":{"rejectedLogRecords":"1"}}' });
+    const endpoint = options.endpoint.replace('/v1/traces', '/otlp/v1/traces?team=a');
+    const logs = new Exporter(LOG_SIGNAL, { ...options, endpoint }, context);
+    const record = { timeMs: 1, body: 'a'.repeat(1024 * 1024), attributes: {} };
+    logs.add(Array.from({ length: 10 }, () => record));
+    await until(() => counts['sent'] === 7);
+    logs.add([record]);
+    await logs.close();
+    expect(counts).to.deep.equal({ sent: 8, rejected: 1, dropped: 2 });
+    expect(paths[0]).to.equal('/otlp/v1/logs?team=a');
   });
 
   for (const [response, expected] of [

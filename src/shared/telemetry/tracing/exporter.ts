@@ -1,55 +1,67 @@
 import { hostname } from 'node:os';
 
 import type { Logger } from '../logger.js';
-import { type ExportOutcome, exportWithRetries, pauseMsOf, postSpans } from './otlp-client.js';
-import { toOtlpJson } from './otlp-encoding.js';
+import { type ExportOutcome, exportWithRetries, pauseMsOf, postBatch } from './otlp-client.js';
+import type { Signal } from './signals.js';
 import type { Span, TracerOptions } from './span.js';
 
-/** While the collector is unavailable, further spans are dropped. */
+/** While the collector is unavailable, further items are dropped. */
 const MAX_QUEUED = 8_192;
+const MAX_QUEUED_LENGTH = 8 * 1024 * 1024;
 const BATCH = 512;
 const INTERVAL_MS = 1_000;
 const MAX_ATTEMPTS = 6;
 /** Clients choose the values of some attributes. */
 const MAX_ATTRIBUTE_LENGTH = 2_048;
 
-/** `rejected`: the collector refused the spans. `dropped`: they never reached it. */
-export type SpanResult = 'sent' | 'rejected' | 'dropped';
+/** `rejected`: the collector refused the items. `dropped`: they never reached it. */
+type ExportResult = 'sent' | 'rejected' | 'dropped';
 
-export interface SpanExporterContext {
+export interface ExporterContext {
   readonly tracer: string;
   readonly version: string;
   readonly logger: Logger;
   /** Writes a line to standard output. */
   readonly print: (line: string) => void;
-  readonly count: (result: SpanResult, spans: number) => void;
+  readonly count: (signal: Signal<never>['name'], result: ExportResult, items: number) => void;
 }
 
-/** Exports the spans of one tracer in batches. Never throws, and never makes its caller wait for the collector. */
-export class SpanExporter {
+/** Exports the spans or log records of one tracer in batches. Never throws, and never makes its caller wait for the collector. */
+export class Exporter<Item extends Pick<Span, 'attributes'>> {
+  readonly #signal: Signal<Item>;
   readonly #options: TracerOptions;
-  readonly #context: SpanExporterContext;
-  readonly #queue: Span[] = [];
+  readonly #context: ExporterContext;
+  readonly #queue: Item[] = [];
+  #queuedLength = 0;
   readonly #closing = new AbortController();
   #timer: NodeJS.Timeout | undefined;
   #sending: Promise<void> | undefined;
   #problem: string | undefined;
 
-  constructor(options: TracerOptions, context: SpanExporterContext) {
+  constructor(signal: Signal<Item>, options: TracerOptions, context: ExporterContext) {
+    this.#signal = signal;
     this.#options = options;
     this.#context = context;
   }
 
-  add(spans: readonly Span[]): void {
+  add(items: readonly Item[]): void {
     if (this.#options.provider === 'none') return;
     if (this.#options.provider === 'stdout') {
-      for (const span of spans) this.#context.print(`${JSON.stringify({ span: this.#tag(span) })}\n`);
-      this.#count('sent', spans.length);
+      for (const item of items)
+        this.#context.print(`${JSON.stringify({ [this.#signal.name]: this.#tag(item) })}\n`);
+      this.#count('sent', items.length);
       return;
     }
-    const room = Math.max(0, MAX_QUEUED - this.#queue.length);
-    this.#queue.push(...spans.slice(0, room).map((span) => this.#tag(span)));
-    this.#count('dropped', spans.length - room);
+    let dropped = 0;
+    for (const item of items) {
+      const length = this.#queuedLength + this.#signal.lengthOf(item);
+      if (this.#queue.length >= MAX_QUEUED || length > MAX_QUEUED_LENGTH) dropped++;
+      else {
+        this.#queue.push(this.#tag(item));
+        this.#queuedLength = length;
+      }
+    }
+    this.#count('dropped', dropped);
     // A full queue must not cut the pause before a retry short.
     if (this.#sending) return;
     if (this.#queue.length >= BATCH) this.#schedule(0);
@@ -61,16 +73,16 @@ export class SpanExporter {
     this.#closing.abort();
     clearTimeout(this.#timer);
     await this.#sending;
-    const spans = this.#queue.splice(0);
-    if (spans.length > 0) this.#settle(spans.length, await this.#post(spans));
+    const items = this.#queue.splice(0);
+    if (items.length > 0) this.#settle(items, await this.#post(items));
   }
 
-  #tag(span: Span): Span {
+  #tag(item: Item): Item {
     const { tags, omittedTags } = this.#options;
-    const kept = Object.entries({ ...span.attributes, ...tags })
+    const kept = Object.entries({ ...item.attributes, ...tags })
       .filter(([name]) => !omittedTags.includes(name))
       .map(([name, value]) => [name, typeof value === 'string' ? truncate(value) : value] as const);
-    return { ...span, attributes: Object.fromEntries(kept) };
+    return { ...item, attributes: Object.fromEntries(kept) };
   }
 
   #schedule(ms: number): void {
@@ -87,38 +99,43 @@ export class SpanExporter {
     const outcome = await exportWithRetries(() => this.#post(batch), MAX_ATTEMPTS, signal);
     this.#sending = undefined;
     if (signal.aborted && outcome.type === 'retryable') this.#queue.unshift(...batch);
-    else this.#settle(batch.length, outcome);
+    else this.#settle(batch, outcome);
     if (signal.aborted || this.#queue.length === 0) return;
     this.#schedule(outcome.type === 'retryable' ? pauseMsOf(MAX_ATTEMPTS, outcome.retryAfterMs) : 0);
   }
 
-  async #post(spans: readonly Span[]): Promise<ExportOutcome> {
+  async #post(items: readonly Item[]): Promise<ExportOutcome> {
     const resource = resourceOf(this.#options.serviceName, this.#context.version);
-    const outcome = await postSpans(toOtlpJson(spans, resource), this.#options);
+    const { toJson, toProtobuf, urlOf } = this.#signal;
+    const { encoding, endpoint } = this.#options;
+    const batch = encoding === 'json' ? toJson(items, resource) : toProtobuf(items, resource);
+    const outcome = await postBatch(batch, { ...this.#options, endpoint: urlOf(endpoint) });
     this.#report(outcome.problem);
     return outcome;
   }
 
-  #settle(spans: number, outcome: ExportOutcome): void {
+  #settle(items: readonly Item[], outcome: ExportOutcome): void {
+    for (const item of items) this.#queuedLength -= this.#signal.lengthOf(item);
     if (outcome.type === 'accepted') {
-      const rejected = Math.min(outcome.rejected, spans);
-      this.#count('sent', spans - rejected);
+      const rejected = Math.min(outcome.rejected, items.length);
+      this.#count('sent', items.length - rejected);
       this.#count('rejected', rejected);
-    } else this.#count(outcome.type === 'refused' ? 'rejected' : 'dropped', spans);
+    } else this.#count(outcome.type === 'refused' ? 'rejected' : 'dropped', items.length);
   }
 
-  #count(result: SpanResult, spans: number): void {
-    if (spans > 0) this.#context.count(result, spans);
+  #count(result: ExportResult, items: number): void {
+    if (items > 0) this.#context.count(this.#signal.name, result, items);
   }
 
   /** Logs once when exports begin to fail, and once when they succeed again. */
   #report(problem: string | undefined): void {
     const { logger, tracer } = this.#context;
-    const { endpoint } = this.#options;
+    const { name, urlOf } = this.#signal;
+    const endpoint = urlOf(this.#options.endpoint);
     if (problem !== undefined && this.#problem === undefined)
-      logger.warn({ tracer, endpoint, problem }, 'span export failed');
+      logger.warn({ tracer, endpoint, problem }, `${name} export failed`);
     else if (problem === undefined && this.#problem !== undefined)
-      logger.info({ tracer, endpoint }, 'span export recovered');
+      logger.info({ tracer, endpoint }, `${name} export recovered`);
     this.#problem = problem;
   }
 }

@@ -1,0 +1,36 @@
+/** What differs between the export of spans and of logs. */
+import type { LogRecord } from './log-record.js';
+import { toOtlpJson, toOtlpLogsJson, toOtlpLogsProtobuf, toOtlpProtobuf } from './otlp-encoding.js';
+import type { Span } from './span.js';
+
+export const TRACES_PATH = '/v1/traces';
+
+export interface Signal<Item> {
+  readonly name: 'span' | 'log';
+  /** @param endpoint the tracer's URL for spans. */
+  readonly urlOf: (endpoint: string) => string;
+  /** The characters that an item has besides its attributes, whose length is limited. */
+  readonly lengthOf: (item: Item) => number;
+  readonly toJson: (items: readonly Item[], resource: Span['attributes']) => string;
+  readonly toProtobuf: (items: readonly Item[], resource: Span['attributes']) => Buffer;
+}
+
+export const SPAN_SIGNAL: Signal<Span> = {
+  name: 'span',
+  urlOf: (endpoint) => endpoint,
+  lengthOf: () => 0,
+  toJson: toOtlpJson,
+  toProtobuf: toOtlpProtobuf,
+};
+
+export const LOG_SIGNAL: Signal<LogRecord> = {
+  name: 'log',
+  urlOf: (endpoint) => {
+    const url = new URL(endpoint);
+    url.pathname = `${url.pathname.slice(0, -TRACES_PATH.length)}/v1/logs`;
+    return url.href;
+  },
+  lengthOf: ({ body }) => body.length,
+  toJson: toOtlpLogsJson,
+  toProtobuf: toOtlpLogsProtobuf,
+};
