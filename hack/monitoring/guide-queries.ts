@@ -22,7 +22,7 @@ export async function startCanary(gatewayPort: number, put: (object: unknown) =>
   await once(stable.listen(0, '127.0.0.1'), 'listening');
   put(k8s.serviceAt('default/shop', (stable.address() as AddressInfo).port));
   put(k8s.service('default/shop-canary'));
-  put(httpRoute('shop', 'canary.localhost', [rule('all', '/', ['shop', 4], ['shop-canary', 1])]));
+  put(httpRoute('canary', 'canary.localhost', [rule('all', '/', ['shop', 4], ['shop-canary', 1])]));
   const timer = setInterval(() => {
     sendRequest(gatewayPort, { host: 'canary.localhost', path: '/' }).catch(() => undefined);
   }, 50);
@@ -39,13 +39,14 @@ function objectsOf(guide: string, kind: string): readonly unknown[] {
     .filter((object) => textAt(object, 'kind') === kind);
 }
 
-/** Fills in Flagger's variables. The test's objects are in the namespace of its Gateway. */
+/** Fills in Flagger's variables. The test's objects are in the namespace of its Gateway, whose sample has a route `shop`. */
 function filledIn(query = ''): string {
   return query
     .replaceAll('{{ namespace }}', 'shop')
     .replaceAll('{{ service }}', 'shop')
     .replaceAll('{{ interval }}', '1m')
     .replaceAll('route_namespace="shop"', 'route_namespace="default"')
+    .replaceAll('route_name="shop"', 'route_name="canary"')
     .replaceAll('Service/shop/', 'Service/default/');
 }
 
