@@ -18,6 +18,8 @@ export const MEMORY_COSTS = {
   rules: { process: 7, worker: 3 },
   // The metrics of ingress-nginx keep about five label sets for a rule.
   locations: { process: 6, worker: 1 },
+  // The counters of a route with one backend. The garbage of a scrape fits into the share for reloads.
+  routes: { process: 1, worker: 2.5 },
   backends: { process: 4, worker: 2 },
   controls: { process: 5, worker: 2 },
   // With `epoll`, a worker needs a third of this, unless the host has its own client CA. Other transports need all of it.
@@ -70,6 +72,7 @@ export class ConfigurationMeter {
     return {
       rules: this.#rules,
       locations: this.#locations,
+      routes: routes.length,
       backends: upstreams.length,
       controls: accessControls.length,
       certificates: certificates.length,
@@ -143,9 +146,9 @@ export function estimateMemory({
 }: MemoryDemand): Readonly<Record<'idle' | 'reload' | 'traffic' | 'cache' | 'firewall' | 'total', number>> {
   const costOf = (item: Item): number =>
     (MEMORY_COSTS[item].process + workers * MEMORY_COSTS[item].worker) / KIB;
-  const counted = (['rules', 'locations', 'backends', 'controls', 'certificates', 'patterns'] as const).map(
-    (item) => size[item] * costOf(item),
-  );
+  const counted = (
+    ['rules', 'locations', 'routes', 'backends', 'controls', 'certificates', 'patterns'] as const
+  ).map((item) => size[item] * costOf(item));
   const configuration = counted.reduce((sum, part) => sum + part);
   const idle = Math.ceil(costOf('base') + configuration);
   const reload = Math.ceil(configuration * RELOAD_SHARE);

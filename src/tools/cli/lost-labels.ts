@@ -5,7 +5,7 @@ const TARGET_LABELS = ['job', 'instance', 'pod', 'container', 'controller_pod', 
 const GATEWAY = 'trickster-gateway';
 
 /** `label="value"`, with any of PromQL's operators and quotes. */
-const MATCHER = /(\w+)\s*(=~|!~|!=|=)\s*(["'`])((?:\\.|(?!\3)[^\\])*)\3/g;
+const MATCHER = /\b(\w+)\s*(=~|!~|!=|=)\s*(["'`])((?:\\.|(?!\3)[^\\])*)\3/g;
 /** A label's value can contain braces, as the variables of Flagger and Argo Rollouts do. */
 const SELECTOR = /^\s*\{((?:"(?:\\.|[^"\\])*"|'[^']*'|`[^`]*`|[^"'`}])*)\}/;
 

@@ -39,13 +39,13 @@ describe('the sizing rule of the manual', () => {
   });
 
   it('has an example whose result equals the memory estimate', () => {
-    const [rules = 0, locations = 0, backends = 0, controls = 0, certificates = 0, patterns = 0] = rows
-      .slice(2)
-      .map((cells) => Number(cells[2]));
+    const [rules = 0, locations = 0, routes = 0, backends = 0, controls = 0, certificates = 0, patterns = 0] =
+      rows.slice(2).map((cells) => Number(cells[2]));
     const { total } = estimateMemory({
       size: {
         rules,
         locations,
+        routes,
         backends,
         controls,
         certificates,
@@ -66,7 +66,13 @@ describe('the sizing rule of the manual', () => {
     expect(sizes).to.have.length(3);
     for (const [, name, ingresses, limit = '', workers] of sizes) {
       const [count, cores, memoryBytes] = [Number(ingresses), Number(workers), parseSize(limit)!];
-      const counts = { rules: 6 * count, backends: count, controls: 3 * count, certificates: count };
+      const counts = {
+        rules: 6 * count,
+        routes: 2 * count,
+        backends: count,
+        controls: 3 * count,
+        certificates: count,
+      };
       const { total } = estimateMemory({
         size: { ...counts, locations: 0, patterns: 3, usedCaches: ['default'], hasFirewall: false },
         caches: {
@@ -94,7 +100,7 @@ describe('the memory estimate with a firewall', () => {
   function demandOf({ limitMib, workers, certificates, cacheMib }: Site): MemoryDemand {
     const limits = { cores: workers, memoryBytes: limitMib * MIB };
     const maxSizeBytes = cacheMib === undefined ? defaultCacheBytes(limits) : cacheMib * MIB;
-    const counts = { rules: 0, locations: 0, backends: 0, controls: 1, certificates, patterns: 0 };
+    const counts = { rules: 0, locations: 0, routes: 0, backends: 0, controls: 1, certificates, patterns: 0 };
     return {
       size: { ...counts, usedCaches: ['default'], hasFirewall: true },
       caches: { default: { maxSizeBytes, maxObjectSizeBytes: 0 } },
