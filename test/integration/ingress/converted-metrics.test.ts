@@ -1,5 +1,6 @@
 import { expect } from 'chai';
 
+import { validateCommand } from '../../../src/tools/cli/validate-command.js';
 import { selfSigned } from '../../support/certificates.js';
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 import { migrated } from '../../support/ingress/migrated.js';
@@ -68,5 +69,30 @@ describe('the metrics of ingress-nginx after migrate', function () {
     expect(await certificate())
       .to.deep.equal(expiry)
       .and.not.equal(undefined);
+  });
+
+  it('warn about a malformed list of paths', () => {
+    const reportOn = (paths: string) => {
+      const annotations = {
+        'trickstercache.org/from-ingress': 'web',
+        'trickstercache.org/ingress-paths': paths,
+      };
+      const objects = [
+        k8s.gatewayClass(),
+        k8s.addressPool(),
+        k8s.gateway('shop/gw', [{ name: 'http', protocol: 'HTTP', port: 8080 }]),
+        k8s.serviceAt('shop/web', 9),
+        k8s.manifest(
+          'HTTPRoute',
+          'shop/web',
+          { parentRefs: [{ name: 'gw' }], rules: [k8s.ruleTo('web')] },
+          { annotations },
+        ),
+      ];
+      return validateCommand(['-'], { standardInput: Buffer.from(k8s.yamlOf(objects)) }).text;
+    };
+    expect(reportOn('{"PathPrefix /":{"path":"/a"}}')).not.to.contain('ingress');
+    for (const paths of ['{', '[]', '{"PathPrefix /":{"namespace":"other"}}'])
+      expect(reportOn(paths)).to.contain('is not the JSON that migrate writes');
   });
 });

@@ -10,7 +10,7 @@ import { type CodeBlock, codeBlocks, proseOf } from './pages.js';
 
 /** The first line of a YAML example that holds neither whole Kubernetes objects nor gateway configuration. */
 const FOREIGN_YAML =
-  /^spec:|^# (~\/my-gateway\/(kustomization|service|workload|(\w+-)?values)\.yaml|Helm values|Prometheus)/;
+  /^receivers:|^spec:|^# (~\/my-gateway\/(kustomization|service|workload|(\w+-)?values)\.yaml|Helm values|Prometheus)/;
 
 /** The contents of the files that configuration examples name, by key. Any other file holds a secret. */
 const FILES: Readonly<Record<string, string>> = {
