@@ -20,6 +20,8 @@ export interface Listed {
   readonly id: string;
   /** What the search finds besides the name. */
   readonly terms: readonly string[];
+  /** It has only connections or datagrams, whose traffic the page does not show. */
+  readonly isStream?: boolean;
   /** Other objects whose problems count as this object's. */
   readonly dependencies?: readonly string[];
 }
@@ -132,7 +134,7 @@ function rowsOf<Item extends Listed>({
     .map((item): Row<Item> => {
       const found = [item.id, ...(item.dependencies ?? [])].map((id) => severities.get(id));
       const worst = found.includes('error') ? 'error' : found.includes('warning') ? 'warning' : otherwise;
-      const counts = carriesRequests(item.id) ? trafficOf(traffic, item.id) : undefined;
+      const counts = carriesRequests(item.id) && !item.isStream ? trafficOf(traffic, item.id) : undefined;
       return {
         ...item,
         ...(counts ?? UNKNOWN),

@@ -13,7 +13,7 @@ import { TrafficCharts } from '../components/traffic-charts.js';
 import type { Location } from '../data/location.js';
 import type { Theme } from '../data/theme.js';
 import { useJson } from '../data/use-polling.js';
-import type { TrafficById } from '../data/use-traffic.js';
+import { carriesRequests, type TrafficById } from '../data/use-traffic.js';
 import { RouteList, type RoutesProps } from './routes.js';
 
 /** The states of endpoints change without a new revision. */
@@ -73,7 +73,9 @@ export function ObjectsView({ kind, location, overview, traffic, theme }: Object
       {selected.map((item) => (
         <Fragment key={item.id}>
           <Details item={item} kind={kind} id={id} />
-          {kind === 'backends' && <TrafficCharts id={item.id} traffic={traffic} theme={theme} />}
+          {kind === 'backends' && !item.isStream && (
+            <TrafficCharts id={item.id} traffic={traffic} theme={theme} />
+          )}
           {kind === 'gateways' && <GatewayRoutes gateway={item} {...{ overview, traffic, query }} />}
         </Fragment>
       ))}
@@ -133,5 +135,6 @@ function GatewayRoutes({
 
 function listed(object: ObjectSummary): ObjectSummary & Listed {
   const settings = object.settings.flatMap(({ name, value }) => [name, value]);
-  return { ...object, terms: [...settings, ...object.related.map(labelOf)] };
+  const isStream = object.related.length > 0 && !object.related.some(carriesRequests);
+  return { ...object, isStream, terms: [...settings, ...object.related.map(labelOf)] };
 }
