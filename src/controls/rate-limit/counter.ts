@@ -90,11 +90,16 @@ export class Counter {
     return this.get(at, OWN) + this.get(at, ELSEWHERE);
   }
 
+  /** The same, together with those of the window before. */
+  recent(at: number): number {
+    return this.total(at) + this.get(at, PREVIOUS);
+  }
+
   /** How many requests an eviction would forget. An entry with active requests cannot be evicted. */
   weight(at: number): number {
     if (this.get(at, ACTIVE) > 0) return Infinity;
     const age = this.#ageOf(at);
-    if (age === 0) return this.total(at) + this.get(at, PREVIOUS);
+    if (age === 0) return this.recent(at);
     return age === 1 ? this.total(at) : 0;
   }
 

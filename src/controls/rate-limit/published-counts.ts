@@ -2,6 +2,14 @@ import type { RateLimit } from './config.js';
 import type { CountKey, CountTable } from './count-table.js';
 import { OWN, PUBLISHED, type WindowCount } from './counter.js';
 
+/**
+ * Each published key costs a Redis command, which takes longer than its requests. A key can wait while it has used less
+ * than half of its limit, and has less than this share of the limit unpublished.
+ */
+const DEFERRABLE_SHARE = 1 / 32;
+/** How many keys that could wait are published at once. */
+const MAX_DEFERRABLE = 64;
+
 /** The requests of one key in one window that have not been published to other replicas. */
 export interface UnpublishedCount extends WindowCount {
   readonly key: CountKey;
@@ -26,7 +34,7 @@ export class PublishedCounts {
   /**
    * Takes up to `most` entries with unpublished counts from this window or the previous one. They count as
    * published from now on even if publishing fails, because counting them twice would deny legitimate
-   * requests.
+   * requests. Keys that are far from their limit take turns.
    */
   take(window: number, most: number): readonly UnpublishedCount[] {
     const { table } = this;
@@ -35,10 +43,16 @@ export class PublishedCounts {
     const unpublishedAt = (at: number): number =>
       window - counter.windowOf(at) > 1 ? 0 : counter.get(at, OWN) - counter.get(at, PUBLISHED);
     const taken: UnpublishedCount[] = [];
+    let deferrable = 0;
+    let index = this.#next;
     for (let seen = 0; seen < size && taken.length < most; seen++) {
-      this.#next = (this.#next + 1) % size;
-      const at = table.entry(this.#next);
+      index = (index + 1) % size;
+      const at = table.entry(index);
       if (unpublishedAt(at) <= 0) continue;
+      if (this.#canWait(at, unpublishedAt(at))) {
+        if (++deferrable > MAX_DEFERRABLE) continue;
+        this.#next = index;
+      }
       table.withLock(() => {
         const requests = unpublishedAt(at);
         if (requests > 0) {
@@ -52,8 +66,14 @@ export class PublishedCounts {
         }
       });
     }
-    if (taken.length === most) table.touch();
+    if (taken.length === most) this.#next = index;
+    if (taken.length === most || deferrable > MAX_DEFERRABLE) table.touch();
     return taken;
+  }
+
+  #canWait(at: number, unpublished: number): boolean {
+    const { requests } = this.limit;
+    return unpublished < requests * DEFERRABLE_SHARE && this.table.counter.recent(at) < requests / 2;
   }
 
   /** Redis has lost the counts of a window, and has only `received` since. The rest will be published again. */

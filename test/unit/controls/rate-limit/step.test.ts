@@ -187,6 +187,47 @@ describe('RateGuard', () => {
     });
   });
 
+  describe('publishing the counts of many keys', () => {
+    const keys = Array.from({ length: 500 }, (_, index) => `key ${index}`);
+
+    function publisher(requests: number) {
+      const limiter = guarded({ requests, windowMs: 60_000 });
+      const counts = new PublishedCounts(limiter.limit, limiter.table);
+      const take = (): number[] => counts.take(Math.floor(now / 60_000), 5000).map((one) => one.requests);
+      for (const key of keys) limiter.count(key, 1);
+      limiter.table.touch();
+      return { limiter, take };
+    }
+
+    it('defers none of a small limit', () => {
+      expect(publisher(32).take()).to.have.length(500);
+    });
+
+    it('lets keys far from their limit take turns, and loses none of their requests', () => {
+      const { take } = publisher(1000);
+      const turns = Array.from({ length: 9 }, () => take().length);
+      expect(turns).to.deep.equal([...Array<number>(7).fill(64), 52, 0]);
+    });
+
+    it('reaches every key, although others keep getting requests', () => {
+      const { limiter, take } = publisher(1000);
+      const turns = Array.from({ length: 8 }, () => {
+        for (const key of keys) limiter.count(key, 1);
+        return take();
+      });
+      // A key that has waited for N turns has N + 1 requests.
+      expect(turns.map((requests) => Math.max(...requests))).to.deep.equal([2, 3, 4, 5, 6, 7, 8, 9]);
+    });
+
+    it('never defers a burst, or a key above half of its limit', () => {
+      const { limiter, take } = publisher(1000);
+      for (const requests of [32, 468, 2, 2]) {
+        limiter.count('busy', requests);
+        expect(take()).to.include(requests);
+      }
+    });
+  });
+
   describe('connections', () => {
     it('are as many at a time as the limit specifies', () => {
       const { sendRequest, passes } = guarded({ connections: 2 });
