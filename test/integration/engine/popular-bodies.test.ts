@@ -92,6 +92,27 @@ describeWithEpoll('popular bodies in memory', () => {
     );
   });
 
+  it('sends large ranges from a copy, also to clients that read after a purge', async () => {
+    const path = '/900000/a';
+    const before = bodyOf(path);
+    const openRange = (index: number): Promise<IncomingMessage> =>
+      open(path, { range: `bytes=${index * 1001}-${899_999 - index}` });
+    const check = async (response: IncomingMessage, index: number): Promise<void> => {
+      expect((await buffer(response)).equals(before.subarray(index * 1001, 900_000 - index))).to.equal(true);
+    };
+    await download(path);
+    let waiting: IncomingMessage[] = [];
+    await until(async () => {
+      await Promise.all(waiting.map(check));
+      waiting = await Promise.all(Array.from({ length: 16 }, (_, index) => openRange(index)));
+      return copies() > 0;
+    }, 0);
+    version = 2;
+    await pool.pool.purge({ ...NOTHING, everything: true });
+    for (const name of 'abcdefgh') await download(`/900000/${name}`);
+    await Promise.all(waiting.map(check));
+  });
+
   it('keeps pipelined responses whole and in order when the socket fills up', async () => {
     const paths = Array.from({ length: 300 }, (_, index) => (index % 3 === 2 ? '/100/small' : '/100000/a'));
     await makePopular('/100000/a');

@@ -62,7 +62,7 @@ export class HitServer {
       this.#services.encoded,
     );
     if (layout) {
-      source.select(layout.parts);
+      this.#select(exchange, source, lease, layout.parts);
       source.proceed(exchange.respondHead(layout.head, source.firstChunk(), source));
       return true;
     }
@@ -74,6 +74,19 @@ export class HitServer {
         : exchange.respondHead(this.wholeHead(hit), source.firstChunk(), source),
     );
     return true;
+  }
+
+  #select(
+    exchange: Exchange,
+    source: StoredBodySource,
+    { object, body }: Lease,
+    parts: readonly BodyPart[],
+  ): void {
+    const range = parts.length === 1 ? parts[0] : undefined;
+    const isRange = range !== undefined && !Buffer.isBuffer(range) && isPlainHttp1(exchange);
+    if (isRange && this.#copies.admitsRange(object, body.length, range.last - range.first + 1))
+      source.prefer(this.#copies, range);
+    else source.select(parts);
   }
 
   wholeHead(hit: Hit): ResponseHead {

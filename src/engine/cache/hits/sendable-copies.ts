@@ -10,6 +10,7 @@ import { MemoryLease } from '../../../shared/util/memory-budget.js';
 import { hasEpoll } from '../../transport/epoll/system-calls.js';
 import { loadKoffi } from '../../transport/load-koffi.js';
 import type { StoredObject } from '../stores/cache-store.js';
+import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
 
 /** A smaller body is cheaper to copy than to send with a second system call. */
 const MIN_BODY_BYTES = 48 * 1024;
@@ -19,6 +20,9 @@ const MAX_BYTES = 16 * 1024 * 1024;
 const MAX_COPIES = 64;
 /** A copy that was not sent for this long is closed, at the latest after twice that time. */
 const IDLE_MS = 1_000;
+/** A copy for ranges is made once they have added up to this many times the body within `IDLE_MS`. */
+const RANGES_PER_COPY = 3;
+const MAX_COUNTED = 1024;
 const MFD_CLOEXEC = 1;
 
 interface Copy {
@@ -30,6 +34,8 @@ interface Copy {
 
 export class SendableCopies {
   readonly #copies = new Map<StoredObject, Copy>();
+  /** The bytes that large ranges have asked of each body since the last check for idle copies. */
+  readonly #rangeBytes = new BoundedMap<number, StoredObject>(MAX_COUNTED);
   #bytes = 0;
   /** False after a failure, until the next check for idle copies. */
   #canCreate = true;
@@ -42,6 +48,16 @@ export class SendableCopies {
     return hasRoom || this.#copies.has(object);
   }
 
+  /** Like `admits`, and counts a range of the body. Ranges are not known to be popular. */
+  admitsRange(object: StoredObject, bytes: number, rangeBytes: number): boolean {
+    if (rangeBytes < MIN_BODY_BYTES || !this.admits(object, bytes)) return false;
+    if (this.#copies.has(object)) return true;
+    const total = (this.#rangeBytes.get(object) ?? 0) + rangeBytes;
+    this.#rangeBytes.set(object, total);
+    this.#watchIdleness();
+    return total > RANGES_PER_COPY * bytes;
+  }
+
   /** The descriptor stays open until the current task ends. */
   find(object: StoredObject): number | undefined {
     const copy = this.#copies.get(object);
@@ -51,9 +67,7 @@ export class SendableCopies {
 
   create(object: StoredObject, body: Buffer): number | undefined {
     if (!this.admits(object, body.length)) return undefined;
-    this.#timer ??= setInterval(() => {
-      this.#closeIdle();
-    }, IDLE_MS).unref();
+    this.#watchIdleness();
     const memory = new MemoryLease('sendfile', object.response.namespace);
     const fd = memory.grow(body.length) ? createFile(body) : undefined;
     if (fd === undefined) {
@@ -66,7 +80,14 @@ export class SendableCopies {
     return fd;
   }
 
+  #watchIdleness(): void {
+    this.#timer ??= setInterval(() => {
+      this.#closeIdle();
+    }, IDLE_MS).unref();
+  }
+
   #closeIdle(): void {
+    this.#rangeBytes.clear();
     this.#canCreate = true;
     for (const [object, copy] of this.#copies) {
       if (!copy.isRecent) {
