@@ -7,6 +7,12 @@ import type {
   UpstreamStream,
 } from '../../pipeline/exchange/backend/upstream.js';
 import { type FastCgiOptions, FastCgiStream } from './fastcgi-stream.js';
+import { Roster, type RosterMember } from '../../../shared/util/collections/roster.js';
+
+/** A stream's own `rosterIndex` belongs to `backendConnections`. */
+interface OpenStream extends RosterMember {
+  readonly stream: FastCgiStream;
+}
 
 /**
  * Sends requests to one FastCGI application. Connections are not reused, because an idle one would tie up a
@@ -16,7 +22,7 @@ export class FastCgiConnector implements EndpointConnector {
   readonly endpoint: UpstreamEndpoint;
   readonly reachability: EndpointConnector['reachability'];
   readonly #options: FastCgiOptions;
-  readonly #streams = new Set<FastCgiStream>();
+  readonly #streams = new Roster<OpenStream>();
 
   constructor(options: FastCgiOptions) {
     this.#options = options;
@@ -25,10 +31,11 @@ export class FastCgiConnector implements EndpointConnector {
   }
 
   open(request: OutboundRequest, handler: UpstreamHandler): UpstreamStream {
-    const stream: FastCgiStream = new FastCgiStream(this.#options, request, handler, () =>
-      this.#streams.delete(stream),
-    );
-    this.#streams.add(stream);
+    const stream = new FastCgiStream(this.#options, request, handler, () => {
+      this.#streams.delete(open);
+    });
+    const open: OpenStream = { rosterIndex: -1, stream };
+    this.#streams.add(open);
     return stream;
   }
 
@@ -37,6 +44,6 @@ export class FastCgiConnector implements EndpointConnector {
   }
 
   close(): void {
-    for (const stream of [...this.#streams]) stream.fail(CLOSING);
+    for (const { stream } of this.#streams.list()) stream.fail(CLOSING);
   }
 }
