@@ -97,7 +97,8 @@ export class RequestRewriter implements CompiledControl {
     const isHostDerived = hasUrlDerivedAuthority(exchange);
     if (this.apply(exchange) === RESPONDED) return RESPONDED;
     // The instructions for the host use only their own words and the previous host.
-    if (isHostDerived) URL_DERIVED_AUTHORITY.set(exchange, exchange.request.authority);
+    if (isHostDerived && !hasUrlDerivedAuthority(exchange))
+      URL_DERIVED_AUTHORITY.set(exchange, exchange.request.authority);
     if (before !== undefined) noteUrlDerivedRewrite(exchange, before);
     return CONTINUE;
   }

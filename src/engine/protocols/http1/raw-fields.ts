@@ -217,6 +217,7 @@ export class RawFields implements Fields {
   }
 
   remove(name: string): void {
+    if (!this.has(name)) return;
     this.#removals &&= this.#removals.with(name, this.getAll(name));
     for (let i = this.#find(name, 0); i >= 0; i = this.#find(name, i + 1)) {
       this.#offsets[i * STRIDE + ID] = DROPPED;
@@ -226,6 +227,8 @@ export class RawFields implements Fields {
   }
 
   removeUnderscored(): void {
+    // Such a name is an alias.
+    if (!this.#unusual) return;
     const offsets = this.#offsets;
     const buffer = this.#buffer;
     for (let at = 0; at < this.count * STRIDE; at += STRIDE) {

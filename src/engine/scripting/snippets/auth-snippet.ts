@@ -30,10 +30,11 @@ export class AuthSnippetRun {
     const { uri, args } = state;
     const { reply, settings } = this.#withClaims(() => new StatementRunner(block, state).run());
     // The snippet is about the authentication request, not the one to the backend.
-    Object.assign(state, { uri, args });
+    state.uri = uri;
+    state.args = args;
     // `/public%2F..%2Fadmin` looks exempt, but a decoding backend serves `/admin`. The service decides about such a path.
-    const isExemptionSafe = !hidesParentSegment(exchange.originalPath);
-    const status = reply && (reply.status >= 300 || isExemptionSafe) ? reply.status : undefined;
+    const status =
+      reply && (reply.status >= 300 || !hidesParentSegment(exchange.originalPath)) ? reply.status : undefined;
     this.status = status ?? (settings.isClosed === true ? 503 : undefined);
     this.#settings = settings;
     this.#selection = state.run.selected.get(`snippets${key.slice(key.indexOf('/'))}`);

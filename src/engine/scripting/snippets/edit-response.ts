@@ -15,9 +15,10 @@ const SUCCESSFUL: ReadonlySet<number> = new Set([200, 201, 204, 206, 301, 302, 3
 
 /** `proxy_hide_header`. It precedes every step that adds headers, because it hides only the backend's. */
 export function hideHeaders(fields: Fields, names: readonly string[], state: SnippetState): void {
-  for (const name of names.filter(isEditable)) {
+  for (const name of names) {
+    if (!isEditable(name)) continue;
     state.charge();
-    state.received ??= fields.toList();
+    if (state.readsReceived) state.received ??= fields.toList();
     fields.remove(name);
   }
 }
@@ -26,7 +27,8 @@ export function hideHeaders(fields: Fields, names: readonly string[], state: Sni
 export function editResponse(head: ResponseHead, settings: BlockSettings, state: SnippetState): void {
   const { status, fields } = head;
   const { outputHeaders = [], expires = 'off' } = settings;
-  state.response = { status, received: state.received ?? fields.toList(), sent: fields };
+  const received = state.received ?? (state.readsReceived ? fields.toList() : fields);
+  state.response = { status, received, sent: fields };
   state.received = undefined;
   editBackendHeaders(fields, settings, state);
   editHeaders(fields, outputHeaders, state, status);

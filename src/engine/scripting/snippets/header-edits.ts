@@ -8,6 +8,7 @@ import { guardTrailers, removeEverySpelling } from '../../pipeline/exchange/mess
 import { isNotChecksum } from '../../pipeline/exchange/message/request-trailers.js';
 import { FRAMING_NAMES, isAlias, isSameName } from '../../../shared/formats/http/header-names.js';
 import { URL_DERIVED_AUTHORITY } from '../../pipeline/exchange/sent-authority.js';
+import { perObject } from '../../../shared/util/lazy.js';
 
 const HOST_VARIABLES = ['host', 'http_host', 'server_name'];
 const RULE_VARIABLES = ['namespace', 'service_name', 'service_port'];
@@ -55,14 +56,27 @@ export function setProxyHeaders(
   edits: readonly HeaderEdit[],
   state: SnippetState,
 ): void {
-  const headers = new Map<string, readonly string[]>();
-  for (const { name, value } of edits) headers.set(name, [...(headers.get(name) ?? []), state.expand(value)]);
-  const host = headers.get('host');
-  if (host) setAuthority(request, host.at(-1) ?? '');
-  const others = [...headers].filter(([name]) => name !== 'host' && isEditable(name));
-  for (const [name] of others) removeEverySpelling(request.fields, name);
-  for (const [name, values] of others) addValues(request.fields, name, values);
+  if (edits.length === 0) return;
+  // A value may refer to a header that another directive replaces.
+  const values = edits.map(({ value }) => state.expand(value));
+  const { hostAt, headers } = groupsOf(edits);
+  if (hostAt >= 0) setAuthority(request, values[hostAt] ?? '');
+  for (const { name } of headers) removeEverySpelling(request.fields, name);
+  for (const { name, positions } of headers)
+    addValues(
+      request.fields,
+      name,
+      positions.map((at) => values[at] ?? ''),
+    );
 }
+
+/** The position of the directive that sets `Host`, and those of each other header. */
+const groupsOf = perObject((edits: readonly HeaderEdit[]) => ({
+  hostAt: edits.findLastIndex(({ name }) => name === 'host'),
+  headers: [...Map.groupBy(edits.keys(), (at) => edits[at]?.name ?? '')]
+    .filter(([name]) => name !== 'host' && isEditable(name))
+    .map(([name, positions]) => ({ name, positions })),
+}));
 
 /** Keeps the `Host` that `proxy_set_header` has just set out of cache keys, if the URL and the rule determine it. */
 export function noteUrlDerivedHost(edits: readonly HeaderEdit[], state: SnippetState): void {
@@ -81,7 +95,8 @@ export function setAuthority(request: RequestHead, authority: string): void {
 }
 
 function addValues(fields: Fields, name: string, values: readonly string[]): void {
-  for (const value of new Set(values.map(toHeaderText))) if (value !== '') fields.add(name, value);
+  const texts = values.map(toHeaderText);
+  for (const text of texts.length > 1 ? new Set(texts) : texts) if (text !== '') fields.add(name, text);
 }
 
 function removeWithPrefix(fields: Fields, prefix: string, isRequest: boolean): void {

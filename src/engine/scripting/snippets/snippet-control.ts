@@ -14,6 +14,8 @@ import {
   inheritSettings,
   type ServerBlock,
   STRICT_REWRITES,
+  type SnippetProgram,
+  type SnippetServer,
 } from '../../../shared/ir/snippet.js';
 import { messageOf } from '../../../shared/util/errors.js';
 import type { CompiledControl, ControlServices } from '../../pipeline/access/compiled-control.js';
@@ -39,6 +41,7 @@ import { directCache } from './snippet-caching.js';
 import type { NginxRewriteTarget, NginxSnippets } from '../../../shared/ir/snippet-controls.js';
 import { HAS_PROXY_PASS } from '../../pipeline/exchange/steps/step-slots.js';
 import { STEP_HISTORY } from '../../pipeline/exchange/steps/step-history.js';
+import { perObject } from '../../../shared/util/lazy.js';
 
 /** As in nginx. */
 const MAX_REROUTES = 10;
@@ -49,9 +52,11 @@ export class SharedServer implements CompiledControl {
   readonly block: ServerBlock;
   /** The routes of a host have the same statements, which must run only once for a request. */
   readonly identity: string;
+  readonly readsReceived: boolean;
 
   constructor(block: ServerBlock) {
     this.block = block;
+    this.readsReceived = readsReceived(block);
     this.identity = hash('sha256', JSON.stringify(block.body.statements), 'base64');
   }
 
@@ -60,11 +65,19 @@ export class SharedServer implements CompiledControl {
   }
 }
 
+/** Looks for `$upstream_http_…` and `$upstream_cookie_…`. A false match costs only a copy of the headers. */
+function readsReceived(part: ServerBlock | SnippetProgram): boolean {
+  return /upstream_(?:http|cookie)_/.test(JSON.stringify(part));
+}
+
 const NO_SERVER = new SharedServer(EMPTY_SERVER);
 
 export class SnippetControl {
   readonly #control: NginxSnippets;
   readonly #controlOf: ControlServices['control'];
+  /** The servers that requests have selected. One is built again when its shared block changes. */
+  #servers:
+    Map<SnippetServer, { readonly shared: SharedServer; readonly selected: SelectedServer }> | undefined;
 
   constructor(control: NginxSnippets, controlOf: ControlServices['control']) {
     this.#control = control;
@@ -76,6 +89,7 @@ export class SnippetControl {
       const state = SnippetRun.of(exchange).stateOf(this.#control.key);
       const server = this.#serverOf(state);
       state.maps = this.#control.program.maps;
+      state.readsReceived ||= server.readsReceived;
       return this.#runServer(server, state) ?? this.#runLocations(server, state);
     });
   }
@@ -104,6 +118,7 @@ export class SnippetControl {
     const { state = run.stateOf(key), settings = this.#serverOf(state).complete(program.route.settings) } =
       run.selected.get(key) ?? {};
     state.maps = program.maps;
+    state.readsReceived ||= !run.selected.has(key);
     try {
       editResponse(head, settings, state);
     } catch (error) {
@@ -122,7 +137,16 @@ export class SnippetControl {
     if (!server) throw new Error('the snippet program has no server for every host');
     const shared = server.shared === undefined ? NO_SERVER : this.#controlOf(server.shared);
     if (!(shared instanceof SharedServer)) throw new Error('the server snippet is missing');
-    const { route, base } = this.#control.program;
+    const known = this.#servers?.get(server);
+    if (known?.shared === shared) return known.selected;
+    const selected = this.#combine(server, shared);
+    (this.#servers ??= new Map()).set(server, { shared, selected });
+    return selected;
+  }
+
+  #combine(server: SnippetServer, shared: SharedServer): SelectedServer {
+    const { program } = this.#control;
+    const { route, base } = program;
     const { inherited, body, named } = shared.block;
     const outer = base ? inheritSettings(base, inherited) : inherited;
     return {
@@ -131,16 +155,19 @@ export class SnippetControl {
       named,
       route,
       locations: server.routed.length === 0 ? body.locations : [...body.locations, ...server.routed],
-      complete: (settings) =>
-        outer === EMPTY_SERVER.inherited ? settings : inheritSettings(outer, settings),
+      readsReceived: shared.readsReceived || readsReceived(program),
+      complete:
+        outer === EMPTY_SERVER.inherited
+          ? (settings) => settings
+          : perObject((settings: BlockSettings) => inheritSettings(outer, settings)),
     };
   }
 
   /** Returns undefined if the request goes on to the locations of this rule. */
   #runServer(server: SelectedServer, state: SnippetState): StepOutcome | undefined {
     const { identity } = server;
-    if (state.finishedServers.has(identity)) return undefined;
-    state.finishedServers.add(identity);
+    if (state.finishedServers.includes(identity)) return undefined;
+    state.finishedServers.push(identity);
     const { uri } = state;
     if (this.#run(server.body, server, state).reply) return RESPONDED;
     return state.uri === uri ? undefined : this.#reroute(state);
@@ -181,9 +208,9 @@ export class SnippetControl {
 
   /** The program's own directives keep the new `$uri`, while every other step still sees `requestedUri`. */
   #selectPending(selection: Omit<Selection, 'target'>, requestedUri: string): void {
-    const { state } = selection;
+    const { settings, state, server } = selection;
     const target = { uri: requestedUri, args: state.args, text: state.target, isRewritten: false };
-    state.run.selected.set(this.#control.key, { ...selection, target, pendingUri: state.uri });
+    state.run.selected.set(this.#control.key, { settings, state, server, target, pendingUri: state.uri });
     state.forgetTarget();
   }
 
@@ -239,13 +266,12 @@ export class RewriteTargetControl {
     const { selected } = SnippetRun.of(exchange);
     const selection = selected.get(this.#snippets);
     if (selection?.pendingUri === undefined) return CONTINUE;
-    const { pendingUri: uri, ...rest } = selection;
-    const { state } = selection;
+    const { pendingUri: uri, settings, state, server } = selection;
     state.readTarget();
     state.uri = uri;
     writeTarget(state, true, state.args);
     const target = { uri, args: state.args, text: state.target, isRewritten: uri !== selection.target.uri };
-    selected.set(this.#snippets, { ...rest, target });
+    selected.set(this.#snippets, { settings, state, server, target });
     return CONTINUE;
   }
 }
@@ -266,8 +292,9 @@ export class ProxyHeaderControl {
     const { request } = exchange;
     for (const state of states) {
       state.isAdmitted = true;
-      if (![...selected.values()].some((one) => one.state === state)) continue;
       // ingress-nginx writes these two headers from variables, which snippets may set.
+      if (!state.variables.has('best_http_host') && !state.variables.has('pass_access_scheme')) continue;
+      if (![...selected.values()].some((one) => one.state === state)) continue;
       setAuthority(request, state.variables.get('best_http_host') ?? '');
       const scheme = state.variables.get('pass_access_scheme');
       if (scheme !== undefined) request.fields.set('x-forwarded-proto', toHeaderText(scheme));
@@ -275,7 +302,8 @@ export class ProxyHeaderControl {
     for (const { settings, state } of selected.values()) {
       // Those headers are for that backend alone, so they are set after mirrors have their copy.
       if (settings.proxyPass) continue;
-      const { proxyHeaders = [] } = settings;
+      const { proxyHeaders } = settings;
+      if (!proxyHeaders) continue;
       setProxyHeaders(request, proxyHeaders, state);
       noteUrlDerivedHost(proxyHeaders, state);
     }

@@ -40,6 +40,8 @@ export interface SelectedServer extends Pick<ServerBlock, 'body' | 'named'> {
   /** Those of the server block, then the paths of the route. */
   readonly locations: readonly Location[];
   readonly route: Block;
+  /** Whether the program or the server has a variable for a header of the backend's response. */
+  readonly readsReceived: boolean;
   /** Adds the settings of the server to those of one of its blocks. */
   readonly complete: (settings: BlockSettings) => BlockSettings;
 }
@@ -99,7 +101,9 @@ export class SnippetRun {
 
   /** The state for the control with this key, `kind/namespace/name`, at the trust level of the running step. */
   stateOf(key: string): SnippetState {
-    const [, namespace = ''] = key.split('/', 2);
+    const start = key.indexOf('/') + 1;
+    const end = key.indexOf('/', start);
+    const namespace = start === 0 ? '' : key.slice(start, end < 0 ? undefined : end);
     const level = this.exchange.credentials?.level ?? 'route';
     let state = this.states.find((one) => one.namespace === namespace && one.level === level);
     if (!state) {
@@ -151,9 +155,11 @@ export class SnippetState implements VariableSources {
   response: VariableSources['response'] = undefined;
   /** The backend's headers, if `proxy_hide_header` has removed some. */
   received: Fields | undefined = undefined;
+  /** A program that has run may read the backend's headers, so they must be kept from edits. */
+  readsReceived = false;
   maps: readonly VariableMap[] = [];
   /** The server snippets that have run. */
-  readonly finishedServers = new Set<string>();
+  readonly finishedServers: string[] = [];
   readonly variables = new Map<string, string>();
   #groups: readonly string[] | undefined = undefined;
 
@@ -218,8 +224,7 @@ export class SnippetState implements VariableSources {
     const match = this.run.search(owner, pattern, text);
     if (!match) return false;
     this.#groups = match.groups;
-    for (const [name, group] of match.names)
-      this.variables.set(name.toLowerCase(), match.groups[group] ?? '');
+    match.names.forEach((group, name) => this.variables.set(name.toLowerCase(), match.groups[group] ?? ''));
     return true;
   }
 

@@ -91,7 +91,7 @@ export class StatementRunner {
     const { flag } = statement;
     const state = this.#state;
     // nginx encodes groups only if the client had encoded something.
-    const isEncoded = /[%+]/.test(state.exchange.originalPath.split('?', 1)[0] ?? '');
+    const isEncoded = /^[^?%+]*[%+]/.test(state.exchange.originalPath);
     const isRedirect = flag === 'redirect' || flag === 'permanent';
     const encoders = {
       path: isRedirect ? encodePath : undefined,

@@ -16,29 +16,34 @@ export function decodeEscapes(path: string): string {
 export function isUnsafeRewrite(uri: string, received: string): boolean {
   return (
     !uri.startsWith('/') ||
-    uri.split('/').some((segment) => segment === '.' || segment === '..') ||
+    /\/\.\.?(?:\/|$)/.test(uri) ||
     createsParentSegment(encodePath(uri), [encodePath(received)])
   );
 }
 
 /** Encodes a decoded path as nginx does for a backend. */
 export function encodePath(uri: string): string {
-  return uri.replace(/[^!-~]|["#%<>?\\^`{|}]/g, percentEncoded);
+  return encodeAll(uri, /[^!-~]|["#%<>?\\^`{|}]/g);
 }
 
 /** Encodes decoded text for a query parameter. */
 export function encodeArgument(text: string): string {
-  return text.replace(/[^!-~]|["#%&+;<>?\\^`{|}]/g, percentEncoded);
+  return encodeAll(text, /[^!-~]|["#%&+;<>?\\^`{|}]/g);
 }
 
 /** Encodes only what cannot be in a request target. */
 export function toTargetText(text: string): string {
-  return text.replace(/[^!-~]|#/g, percentEncoded);
+  return encodeAll(text, /[^!-~]|#/g);
 }
 
 /** Decoded text can hold line breaks, which must never reach a header. */
 export function toHeaderText(text: string): string {
-  return trimOws(text.replace(/[^\t -~\x80-\xff]/g, percentEncoded));
+  return trimOws(encodeAll(text, /[^\t -~\x80-\xff]/g));
+}
+
+/** Most texts need no encoding, and a search is several times as fast as a replacement by a function. */
+function encodeAll(text: string, characters: RegExp): string {
+  return text.search(characters) < 0 ? text : text.replace(characters, percentEncoded);
 }
 
 function percentEncoded(character: string): string {

@@ -16,6 +16,8 @@ import { hostnameOf } from '../../pipeline/exchange/message/heads.js';
 import { newRequestId } from '../../pipeline/exchange/message/request-id.js';
 import { canonicalName } from '../../../shared/formats/http/header-names.js';
 import { guardHeader } from '../../pipeline/exchange/message/field-spellings.js';
+import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
+import { interned } from '../../base/text/interned.js';
 
 /** What the variables are read from. */
 export interface VariableSources {
@@ -120,7 +122,7 @@ const VARIABLES: Readonly<Record<VariableName, Read>> = {
 };
 
 const FAMILIES: Readonly<
-  Record<VariableFamily, (name: string, sources: VariableSources) => string | undefined>
+  Record<VariableFamily, (name: string, sources: VariableSources, canonical: string) => string | undefined>
 > = {
   arg_: (name, sources) =>
     sources.args
@@ -128,32 +130,44 @@ const FAMILIES: Readonly<
       .find((pair) => pair.toLowerCase().startsWith(`${name}=`))
       ?.slice(name.length + 1),
   cookie_: (name, { requestFields }) => cookieIn(requestFields.getAll('cookie'), name),
-  http_: (name, { exchange, authority, requestFields, isAdmitted }) => {
+  http_: (name, { exchange, authority, requestFields, isAdmitted }, canonical) => {
     if (name === 'host') return authority;
     // nginx compares the name with hyphens replaced, so one that has a hyphen matches no header.
     if (name.includes('-')) return undefined;
     if (name === 'upgrade') return exchange.request.upgrade;
     const { fields } = exchange.request;
-    const source = isAdmitted && isIdentity(exchange, canonicalName(name)) ? fields : requestFields;
-    guardHeader(fields, spellingIn(source, name));
-    return headerIn(source, name);
+    const source = isAdmitted && isIdentity(exchange, canonical) ? fields : requestFields;
+    const spelling = spellingIn(source, name, canonical);
+    guardHeader(fields, spelling);
+    return headerIn(source, spelling);
   },
-  sent_http_: (name, { response }) => response && headerIn(response.sent, name),
+  sent_http_: (name, { response }, canonical) =>
+    response && headerIn(response.sent, spellingIn(response.sent, name, canonical)),
   upstream_cookie_: (name, { response }) =>
     cookieIn(response?.received.getAll('set-cookie').map((line) => line.split(';', 1).join()) ?? [], name),
-  upstream_http_: (name, { response }) => response && headerIn(response.received, name),
+  upstream_http_: (name, { response }, canonical) =>
+    response && headerIn(response.received, spellingIn(response.received, name, canonical)),
 };
 
 const BY_NAME: ReadonlyMap<string, Read> = new Map(Object.entries(VARIABLES));
 
 /** The value of a built-in variable; `''` if it has none. */
 export function readVariable(name: string, sources: VariableSources): string {
-  const read = BY_NAME.get(name);
-  if (read) return read(sources) ?? '';
+  const read = BY_NAME.get(name) ?? derived.get(name) ?? derived.getOrAdd(name, readerOf(name));
+  return read(sources) ?? '';
+}
+
+/** The readers of the other variables that programs have used. */
+const derived = new BoundedMap<Read>(4096);
+
+function readerOf(name: string): Read {
   const geoField = GEO_VARIABLES.get(name);
-  if (geoField) return readLocation(name, geoField, sources);
+  if (geoField) return (sources) => readLocation(name, geoField, sources);
   const family = VARIABLE_FAMILIES.find((prefix) => name.startsWith(prefix));
-  return (family && FAMILIES[family](name.slice(family.length), sources)) ?? '';
+  if (!family) return () => undefined;
+  const member = name.slice(family.length);
+  const canonical = interned(canonicalName(member));
+  return (sources) => FAMILIES[family](member, sources, canonical);
 }
 
 /** A condition must not take a missing database for an unknown country, so the request fails instead. */
@@ -164,15 +178,13 @@ function readLocation(name: string, field: GeoField, { exchange, response }: Var
   return value;
 }
 
-function headerIn(fields: Fields, variable: string): string | undefined {
-  const name = spellingIn(fields, variable);
+function headerIn(fields: Fields, name: string): string | undefined {
   if (name === 'set-cookie') return fields.get(name);
   return fields.getAll(name).join(name === 'cookie' ? '; ' : ', ');
 }
 
 /** A variable stands for the header with hyphens, or else for the one with underscores. */
-function spellingIn(fields: Fields, variable: string): string {
-  const name = canonicalName(variable);
+function spellingIn(fields: Fields, variable: string, name: string): string {
   return !fields.has(name) && fields.has(variable) ? variable : name;
 }
 

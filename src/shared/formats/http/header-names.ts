@@ -6,6 +6,7 @@
 
 const OTHER_SEPARATOR = /[^A-Za-z\d-]/;
 const OTHER_SEPARATORS = new RegExp(OTHER_SEPARATOR, 'g');
+const NOT_CANONICAL = /[^a-z\d-]/;
 
 /** Whether a name has a separator other than the hyphen, and so is an alias of another name. */
 export function isAlias(name: string): boolean {
@@ -14,7 +15,7 @@ export function isAlias(name: string): boolean {
 
 /** Returns the name in lower case and with hyphens. Names are the same if their canonical names are equal. */
 export function canonicalName(name: string): string {
-  return name.toLowerCase().replace(OTHER_SEPARATORS, '-');
+  return NOT_CANONICAL.test(name) ? name.toLowerCase().replace(OTHER_SEPARATORS, '-') : name;
 }
 
 export function isSameName(a: string, b: string): boolean {

@@ -26,7 +26,7 @@ export function escapeHighBytes(target: string): string {
 
 /** Merges repeated slashes in a path without its query. */
 export function mergeSlashes(path: string): string {
-  return path.replace(/\/{2,}/g, '/');
+  return path.includes('//') ? path.replace(/\/{2,}/g, '/') : path;
 }
 
 /**

@@ -20,6 +20,7 @@ import { Attempts, type Sender } from './attempts.js';
 import { HedgeBudget } from './hedge-budget.js';
 import { attemptsOf, isRepeatable } from './retry-rules.js';
 import { PROXY_AUTHENTICATE } from '../../../base/http/known-fields.js';
+import type { Writable } from '../../../../shared/util/writable.js';
 
 /** The request of a service call. The caller must not change its members until the call has ended. */
 export interface ServiceRequest {
@@ -54,10 +55,11 @@ class CallAttempt extends Attempt implements UpstreamHandler {
     readonly call: ServiceCall,
     readonly connector: EndpointConnector,
     wheel: TimerWheel,
-    request: OutboundRequest,
+    request: Writable<OutboundRequest>,
   ) {
     super(connector, wheel, true);
-    this.stream = connector.open({ ...request, attempt: this }, this);
+    request.attempt = this;
+    this.stream = connector.open(request, this);
   }
 
   /** See `Attempt.timedOut`. */
@@ -162,6 +164,7 @@ export abstract class ServiceCall extends Timer implements Sender<EndpointConnec
       namespace,
       connectLimitMs: this.#attempts.connectLimitMs(timeoutMs),
       timeoutMs,
+      attempt: undefined,
     });
     this.#open = [...this.#open, this.#latest];
   }
@@ -400,7 +403,8 @@ export class BufferedCall extends ServiceCall {
   #finish(isCut: boolean): void {
     const body = this.#body.join();
     this.#body.release();
-    if (this.#head && this.end()) this.#call.done({ ...this.#head, body, isCut });
+    if (this.#head && this.end())
+      this.#call.done({ status: this.#head.status, fields: this.#head.fields, body, isCut });
   }
 }
 

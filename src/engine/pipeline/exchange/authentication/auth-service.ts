@@ -54,13 +54,22 @@ export function callAuthService(
 ): Promise<AuthOutcome> {
   const { upstream, wheel, timeoutMs = AUTH_TIMEOUT_MS, head, body, needsBody, failsOpen, delivery } = call;
   writeCdnLoop(head.fields, cdnLoop);
-  const options = { wheel, timeoutMs, namespace: rule?.namespace, maxBytes: MAX_DENIAL_BYTES, needsBody };
   // `isQuery` allows retries and hedging: the subrequest may use the client's method, such as POST, but
   // changes nothing.
   return callService(
     upstream,
     head,
-    { ...options, isQuery: true, isBodyOptional: true, failsOpen, ...delivery },
+    {
+      wheel,
+      timeoutMs,
+      namespace: rule?.namespace,
+      maxBytes: MAX_DENIAL_BYTES,
+      needsBody,
+      isQuery: true,
+      isBodyOptional: true,
+      failsOpen,
+      ...delivery,
+    },
     body,
   );
 }
@@ -100,7 +109,9 @@ export function guardCheckedHeaders(fields: Fields, names?: Iterable<string>): v
 
 /** The headers with these names, as alternating names and values. */
 export function selectHeaders(fields: Fields, names: readonly string[]): readonly string[] {
-  return names.flatMap((name) => fields.getAll(name).flatMap((value) => [name, value]));
+  const flat: string[] = [];
+  for (const name of names) for (const value of fields.getAll(name)) flat.push(name, value);
+  return flat;
 }
 
 /**

@@ -69,7 +69,7 @@ export interface OutboundRequest extends ConnectLimits {
   /** Absent if the gateway itself originates the request. */
   readonly sender?: RequestSender;
   /** Absent if the outcome is not held against the endpoint, as for a health check. */
-  readonly attempt?: Attempt;
+  readonly attempt?: Attempt | undefined;
 }
 
 /** The request's time limits, which apply if it has to open a new connection. */

@@ -9,7 +9,7 @@ const NONE: readonly string[] = [];
 export function otherSpellings(fields: Fields, name: string): readonly string[] {
   const unusual = fields.unusualNames();
   const hyphenated = hyphenatedSpelling(fields, name);
-  if (unusual.length === 0) return hyphenated;
+  if (!unusual.some((other) => other.length === name.length && other !== name)) return hyphenated;
   const aliases = unusual.filter((other) => other !== name && isSameName(other, name) && isAlias(other));
   return [...new Set([...hyphenated, ...aliases])];
 }
@@ -49,8 +49,8 @@ function removeOtherSpellings(fields: Fields, name: string, kept: readonly strin
 
 /** Sets request headers. All are removed before any is added, so a list can set two spellings of one name. */
 export function setEverySpelling(fields: Fields, headers: readonly (readonly [string, string])[]): void {
-  for (const [name] of headers) removeEverySpelling(fields, name);
-  for (const [name, value] of headers) fields.set(name, value);
+  for (const { 0: name } of headers) removeEverySpelling(fields, name);
+  for (const { 0: name, 1: value } of headers) fields.set(name, value);
 }
 
 /**

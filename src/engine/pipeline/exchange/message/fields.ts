@@ -87,24 +87,37 @@ const NO_BLOCKS: readonly never[] = [];
 
 /** The values that were removed from a message, by header name. It is immutable, so copies of the message share it. */
 export class Removals {
-  static readonly NONE = new Removals(new Map());
-  readonly #values: ReadonlyMap<string, readonly string[]>;
+  static readonly NONE = new Removals('', NO_BLOCKS, undefined);
+  readonly #name: string;
+  readonly #values: readonly string[];
+  /** The other headers, and former values of this one. */
+  readonly #earlier: Removals | undefined;
 
-  private constructor(values: ReadonlyMap<string, readonly string[]>) {
+  private constructor(name: string, values: readonly string[], earlier: Removals | undefined) {
+    this.#name = name;
     this.#values = values;
+    this.#earlier = earlier;
   }
 
   /** Returns the record with these values added. */
   with(name: string, values: readonly string[]): Removals {
-    return values.length === 0 ? this : this.replace(name, [...new Set([...this.of(name), ...values])]);
+    if (values.length === 0) return this;
+    const known = this.of(name);
+    return this.replace(
+      name,
+      known.length + values.length === 1 ? values : [...new Set([...known, ...values])],
+    );
   }
 
   replace(name: string, values: readonly string[]): Removals {
-    return new Removals(new Map(this.#values).set(name, values));
+    return new Removals(name, values, this);
   }
 
   of(name: string): readonly string[] {
-    return this === Removals.NONE ? NO_BLOCKS : (this.#values.get(name) ?? NO_BLOCKS);
+    if (this.#name === name) return this.#values;
+    for (let record = this.#earlier; record; record = record.#earlier)
+      if (record.#name === name) return record.#values;
+    return NO_BLOCKS;
   }
 }
 
@@ -218,6 +231,8 @@ export class FieldList implements Fields {
   guardedNames: Fields['guardedNames'] = undefined;
   /** The unusual names that a codec has recorded. Other lists are searched for them. */
   receivedUnusualNames: readonly string[] | undefined = undefined;
+  /** The result of that search, kept up to date, because setting a header in every spelling needs it each time. */
+  #foundUnusualNames: readonly string[] | undefined = undefined;
 
   /** `flat` is name, value, name, value, …; it is not copied. */
   constructor(flat: string[] = [], base?: FieldBlock, removals?: Removals) {
@@ -281,10 +296,13 @@ export class FieldList implements Fields {
   add(name: string, value: string): void {
     this.#flattenTail();
     this.#flat.push(name, value);
+    if (this.#foundUnusualNames && isUnusual(name))
+      this.#foundUnusualNames = [...this.#foundUnusualNames, name];
   }
 
   addBlock(block: FieldBlock): void {
     (this.#tail ??= []).push(block);
+    this.#foundUnusualNames = undefined;
   }
 
   set(name: string, value: string): void {
@@ -305,6 +323,9 @@ export class FieldList implements Fields {
   }
 
   remove(name: string): void {
+    if (!this.has(name)) return;
+    if (this.#foundUnusualNames?.includes(name) === true)
+      this.#foundUnusualNames = this.#foundUnusualNames.filter((other) => other !== name);
     this.#removals &&= this.#removals.with(name, this.getAll(name));
     if (this.#base?.get(name) !== undefined) this.#dissolve();
     if (this.#inTail(name) !== undefined) this.#flattenTail();
@@ -327,6 +348,7 @@ export class FieldList implements Fields {
   removeUnderscored(): void {
     const flat = this.#flat;
     this.#encoded = 0;
+    this.#foundUnusualNames = undefined;
     for (let i = flat.length - 2; i >= 0; i -= 2) if (flat[i]?.includes('_') === true) flat.splice(i, 2);
   }
 
@@ -346,7 +368,10 @@ export class FieldList implements Fields {
   }
 
   unusualNames(): readonly string[] {
-    if (this.receivedUnusualNames) return this.receivedUnusualNames;
+    return this.receivedUnusualNames ?? (this.#foundUnusualNames ??= this.#findUnusualNames());
+  }
+
+  #findUnusualNames(): readonly string[] {
     const names: string[] = [];
     this.forEach((name) => {
       if (isUnusual(name)) names.push(name);

@@ -205,3 +205,20 @@ describe('FieldBlock', () => {
     expect(new FieldBlock(['x-a', value]).http1.toString()).to.equal(`x-a: ${value}\r\n`);
   });
 });
+
+describe('the unusual names of a list', () => {
+  it('are those of a new list with the same headers, after any edits', () => {
+    const name = fc.constantFrom('accept', 'x-a', 'x_a', 'x.b', 'x-scheme');
+    const edit = fc.tuple(fc.constantFrom('add', 'set', 'remove', 'addBlock', 'removeUnderscored'), name);
+    fc.assert(
+      fc.property(fc.array(edit), (edits) => {
+        const fields = new FieldList([], new FieldBlock(['x_a', '1']));
+        for (const [how, edited] of edits) {
+          if (how === 'addBlock') fields.addBlock(new FieldBlock([edited, '1']));
+          else fields[how](edited, '1');
+          expect(fields.unusualNames()).to.deep.equal(new FieldList(fields.toFlat()).unusualNames());
+        }
+      }),
+    );
+  });
+});
