@@ -17,6 +17,7 @@ import { BoundConnections } from './bound-connections.js';
 import type { ConnectionOwner } from './connection-owner.js';
 import type { Http1UpstreamWorker } from './http1-upstream-worker.js';
 import { Http1UpstreamConnection } from './upstream-connection.js';
+import { Roster } from '../../../shared/util/collections/roster.js';
 
 /** The options for connecting to an endpoint. */
 export interface ConnectorOptions {
@@ -44,7 +45,7 @@ export class Http1Connector implements EndpointConnector, ConnectionOwner<Http1U
   readonly #options: ConnectorOptions;
   readonly #idle: Http1UpstreamConnection[] = [];
   readonly #allowance = new IdleAllowance();
-  readonly #all = new Set<Http1UpstreamConnection>();
+  readonly #all = new Roster<Http1UpstreamConnection['inConnector']>();
   #bound: BoundConnections | undefined = undefined;
   /** When the backend last closed an idle connection, on the clock of the wheel. */
   #droppedAt = 0;
@@ -68,12 +69,12 @@ export class Http1Connector implements EndpointConnector, ConnectionOwner<Http1U
 
   retire(): void {
     this.#retired = true;
-    for (const connection of [...this.#all]) connection.retire();
+    for (const { connection } of this.#all.list()) connection.retire();
   }
 
   close(): void {
     this.#retired = true;
-    for (const connection of [...this.#all]) connection.close();
+    for (const { connection } of this.#all.list()) connection.close();
   }
 
   onIdle(connection: Http1UpstreamConnection): void {
@@ -121,7 +122,7 @@ export class Http1Connector implements EndpointConnector, ConnectionOwner<Http1U
   }
 
   onGone(connection: Http1UpstreamConnection): void {
-    this.#all.delete(connection);
+    this.#all.delete(connection.inConnector);
     this.#bound?.forget(connection);
     const at = this.#idle.indexOf(connection);
     if (at >= 0) this.#idle.splice(at, 1);
@@ -133,7 +134,7 @@ export class Http1Connector implements EndpointConnector, ConnectionOwner<Http1U
 
   #connect(limits: ConnectLimits): Http1UpstreamConnection {
     const connection = new Http1UpstreamConnection(this.#worker, this, this.endpoint);
-    this.#all.add(connection);
+    this.#all.add(connection.inConnector);
     connection.connect((handler) =>
       this.#worker.transport.connect(connectOptionsOf(this.#options, limits), handler),
     );

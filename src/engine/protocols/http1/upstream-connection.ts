@@ -44,6 +44,7 @@ import {
   SHED,
 } from '../../pipeline/exchange/attempts/backend-connections.js';
 import { isLocalFault } from '../../transport/transport-faults.js';
+import type { RosterMember } from '../../../shared/util/collections/roster.js';
 
 const REFUSED_TRAILERS: UpstreamFailure = {
   kind: 'early',
@@ -78,6 +79,11 @@ export class Http1UpstreamConnection
   readonly readsAfterWriteFailure = true;
   reused = false;
   rosterIndex = -1;
+  /** Its place among the connections of its endpoint. `rosterIndex` belongs to `backendConnections`. */
+  readonly inConnector: RosterMember & { readonly connection: Http1UpstreamConnection } = {
+    rosterIndex: -1,
+    connection: this,
+  };
   readonly #worker: Http1UpstreamWorker;
   readonly #owner: ConnectionOwner<Http1UpstreamConnection>;
   readonly #request: RequestWriter;

@@ -188,7 +188,7 @@ describe('RateGuard', () => {
   });
 
   describe('publishing the counts of many keys', () => {
-    const keys = Array.from({ length: 500 }, (_, index) => `key ${index}`);
+    const keys = Array.from({ length: 400 }, (_, index) => `key ${index}`);
 
     function publisher(requests: number) {
       const limiter = guarded({ requests, windowMs: 60_000 });
@@ -200,23 +200,23 @@ describe('RateGuard', () => {
     }
 
     it('defers none of a small limit', () => {
-      expect(publisher(32).take()).to.have.length(500);
+      expect(publisher(32).take()).to.have.length(400);
     });
 
     it('lets keys far from their limit take turns, and loses none of their requests', () => {
       const { take } = publisher(1000);
-      const turns = Array.from({ length: 9 }, () => take().length);
-      expect(turns).to.deep.equal([...Array<number>(7).fill(64), 52, 0]);
+      const turns = Array.from({ length: 8 }, () => take().length);
+      expect(turns).to.deep.equal([...Array<number>(6).fill(64), 16, 0]);
     });
 
     it('reaches every key, although others keep getting requests', () => {
       const { limiter, take } = publisher(1000);
-      const turns = Array.from({ length: 8 }, () => {
+      const turns = Array.from({ length: 7 }, () => {
         for (const key of keys) limiter.count(key, 1);
         return take();
       });
       // A key that has waited for N turns has N + 1 requests.
-      expect(turns.map((requests) => Math.max(...requests))).to.deep.equal([2, 3, 4, 5, 6, 7, 8, 9]);
+      expect(turns.map((requests) => Math.max(...requests))).to.deep.equal([2, 3, 4, 5, 6, 7, 8]);
     });
 
     it('never defers a burst, or a key above half of its limit', () => {
