@@ -77,6 +77,7 @@ export abstract class HandledConnection {
 
   /** The last call to the handler. */
   notifyClose(error: TransportError | undefined): void {
+    this.#buffers?.onClose();
     try {
       this.handler.onClose(error);
     } catch (fault) {

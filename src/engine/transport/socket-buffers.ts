@@ -9,6 +9,7 @@
 import { memoryBudget, type SocketGauge } from '../../shared/util/memory-budget.js';
 import { socketMemory } from './socket-memory.js';
 import { type BufferUsage, bufferUsageOf, roundTripMicrosOf, setSocketOption } from './tcp-info.js';
+import { Roster } from '../../shared/util/collections/roster.js';
 
 /** Every socket may hold this much in each direction. It is Linux's default receive buffer. Bytes in flight are extra. */
 export const BASE_BYTES = 128 * 1024;
@@ -29,11 +30,14 @@ const FAST = { bytes: 8 * 1024 * 1024, kept: 0.9 };
 const NEAR_MICROS = 1_500;
 
 /** The sockets with recent traffic or queued data: at most one entry for each connection. */
-const watched = new Set<SocketBuffers>();
+const watched = new Roster<SocketBuffers>();
+let period: NodeJS.Timeout | undefined;
+
+const CLOSED_SOCKET = { fd: -1 };
 
 function endPeriod(): void {
-  for (const buffers of watched) buffers.onPeriod();
-  if (watched.size > 0) setTimeout(endPeriod, PERIOD_MS).unref();
+  for (const buffers of watched.list()) buffers.onPeriod();
+  period = watched.size > 0 ? setTimeout(endPeriod, PERIOD_MS).unref() : undefined;
 }
 
 /**
@@ -49,6 +53,7 @@ export function startSmallIfShort(fd: number): void {
 
 /** Created at the first report of a connection, or when a write has to wait. */
 export class SocketBuffers {
+  rosterIndex = -1;
   /** Its descriptor is negative after the close. */
   socket: { readonly fd: number };
   /** The granted size of the send buffer. Sockets start with a mark at the base, so that a large write has to ask here. */
@@ -109,6 +114,12 @@ export class SocketBuffers {
     if (!this.#isFast() || this.#sendBytes <= FILE_MARK_BYTES) return;
     this.#setMark(FILE_MARK_BYTES);
     this.#hasFileMark = true;
+  }
+
+  /** Until the end of the period, the connection would keep its last request alive through several collections. */
+  onClose(): void {
+    this.socket = CLOSED_SOCKET;
+    this.#unwatch();
   }
 
   onPeriod(): void {
@@ -207,8 +218,8 @@ export class SocketBuffers {
   #watch(): BufferUsage | undefined {
     const usage = bufferUsageOf(this.socket.fd);
     if (!usage) return undefined;
-    if (watched.size === 0) setTimeout(endPeriod, PERIOD_MS).unref();
-    watched.add(this);
+    period ??= setTimeout(endPeriod, PERIOD_MS).unref();
+    if (this.rosterIndex < 0) watched.add(this);
     this.#quietPeriods = 0;
     return usage;
   }

@@ -39,7 +39,7 @@ export class RequestTracing {
   readonly #bus: MessageBus;
   readonly #random: () => number;
   #tracers: Readonly<Record<string, Sampling>> = {};
-  readonly #finished = new Map<string, Span[]>();
+  #finished = new Map<string, Span[]>();
   /** By tracer. An entry is small, and stays for requests that are still in flight when its policy is deleted. */
   readonly #collectors = new Map<string, PolicyCollector>();
   #timer: NodeJS.Timeout | undefined;
@@ -133,7 +133,8 @@ export class RequestTracing {
       if (collector) collector.export(spans);
       else this.#bus.publish(SPANS, { tracer, spans });
     }
-    this.#finished.clear();
+    // After `clear`, the map's former tables would keep every span until a full collection.
+    this.#finished = new Map();
   }
 
   /** Exports the last spans. The collectors of policies are upstreams, which must stay open until this resolves. */

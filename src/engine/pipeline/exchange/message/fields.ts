@@ -324,8 +324,7 @@ export class FieldList implements Fields {
 
   remove(name: string): void {
     if (!this.has(name)) return;
-    if (this.#foundUnusualNames?.includes(name) === true)
-      this.#foundUnusualNames = this.#foundUnusualNames.filter((other) => other !== name);
+    this.#forgetUnusual(name);
     this.#removals &&= this.#removals.with(name, this.getAll(name));
     if (this.#base?.get(name) !== undefined) this.#dissolve();
     if (this.#inTail(name) !== undefined) this.#flattenTail();
@@ -369,6 +368,11 @@ export class FieldList implements Fields {
 
   unusualNames(): readonly string[] {
     return this.receivedUnusualNames ?? (this.#foundUnusualNames ??= this.#findUnusualNames());
+  }
+
+  #forgetUnusual(name: string): void {
+    const found = this.#foundUnusualNames;
+    if (found?.includes(name) === true) this.#foundUnusualNames = found.filter((other) => other !== name);
   }
 
   #findUnusualNames(): readonly string[] {
