@@ -22,8 +22,6 @@ export interface Listed {
   readonly terms: readonly string[];
   /** It has only connections or datagrams, whose traffic the page does not show. */
   readonly isStream?: boolean;
-  /** Other objects whose problems count as this object's. */
-  readonly dependencies?: readonly string[];
 }
 
 export type Row<Item> = Item & Traffic & { readonly health: Health; readonly isUncounted: boolean };
@@ -121,7 +119,12 @@ function rowsOf<Item extends Listed>({
 }: ListProps<Item>): readonly Row<Item>[] {
   const { namespace, health, search, order } = filtersOf(query);
   const severities = new Map(
-    overview.problems.toReversed().map(({ subject, severity }) => [subject, severity]),
+    // Errors come first, so they are set last.
+    overview.problems
+      .toReversed()
+      .flatMap(({ subject, routes = [], severity }) =>
+        [subject, ...routes].map((id) => [id, severity] as const),
+      ),
   );
   const otherwise = defaultHealth(overview);
   const inNamespace = items.filter((item) => namespace === '' || namespaceOf(item) === namespace);
@@ -132,8 +135,7 @@ function rowsOf<Item extends Listed>({
   return inNamespace
     .filter(({ id }) => scores.has(id))
     .map((item): Row<Item> => {
-      const found = [item.id, ...(item.dependencies ?? [])].map((id) => severities.get(id));
-      const worst = found.includes('error') ? 'error' : found.includes('warning') ? 'warning' : otherwise;
+      const worst = severities.get(item.id) ?? otherwise;
       const counts = carriesRequests(item.id) && !item.isStream ? trafficOf(traffic, item.id) : undefined;
       return {
         ...item,

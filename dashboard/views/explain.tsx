@@ -1,5 +1,5 @@
 import type { VNode } from 'preact';
-import { useLayoutEffect, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 
 import {
   type ExplainInput,
@@ -11,8 +11,8 @@ import { labelOf } from '../../src/operations/management/api/format.js';
 import type { ExplainedResponse, Explanation } from '../../src/operations/management/api/routes.js';
 import { Empty, Failure } from '../components/parts.js';
 import { ProblemList } from '../components/problem-list.js';
+import { QueryForm } from '../components/query-form.js';
 import { RuleFlow } from '../components/rule-flow.js';
-import { submitToQuery } from '../data/location.js';
 import { useJson } from '../data/use-polling.js';
 
 const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'];
@@ -28,32 +28,20 @@ export function ExplainView({ query }: { query: URLSearchParams }): VNode {
     headers: query.get('headers') ?? '',
   };
   const address = JSON.stringify(asked);
-  const [typed, setTyped] = useState(asked);
   const [submissions, setSubmissions] = useState(0);
-  // Back and links change the address, and the form follows it.
-  useLayoutEffect(() => {
-    setTyped(asked);
-  }, [address]);
-  const field = (name: keyof Fields) => ({
-    name,
-    value: typed[name],
-    onInput: ({ currentTarget: { value } }: { currentTarget: { value: string } }) => {
-      setTyped((before) => ({ ...before, [name]: value }));
-    },
-  });
   return (
     <>
       <h1>Explain a request</h1>
-      <form
+      <QueryForm
+        query={query}
         class="card fields"
-        onSubmit={(event) => {
-          submitToQuery(event);
+        onSubmit={() => {
           setSubmissions((count) => count + 1);
         }}
       >
         <label>
           Method
-          <select {...field('method')}>
+          <select name="method">
             {[...new Set([...METHODS, asked.method])].map((each) => (
               <option key={each}>{each}</option>
             ))}
@@ -62,7 +50,7 @@ export function ExplainView({ query }: { query: URLSearchParams }): VNode {
         <label class="grow">
           URL
           <input
-            {...field('url')}
+            name="url"
             inputMode="url"
             autocapitalize="off"
             placeholder="https://shop.example.com/cart"
@@ -70,14 +58,14 @@ export function ExplainView({ query }: { query: URLSearchParams }): VNode {
         </label>
         <label>
           Client IP
-          <input {...field('client')} size={16} placeholder="optional" />
+          <input name="client" size={16} placeholder="optional" />
         </label>
         <button class="primary">Explain</button>
         <label class="full">
           Headers, one per line
-          <textarea {...field('headers')} rows={2} placeholder="X-Canary: always" />
+          <textarea name="headers" rows={2} placeholder="X-Canary: always" />
         </label>
-      </form>
+      </QueryForm>
       {asked.url === '' && submissions === 0 ? (
         <Empty>
           Shows the listener, rule, policies and backends that a request would reach. No request is sent.

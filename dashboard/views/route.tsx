@@ -1,7 +1,7 @@
 import type { VNode } from 'preact';
 
 import { labelOf } from '../../src/operations/management/api/format.js';
-import type { Overview } from '../../src/operations/management/api/overview.js';
+import { concerns, type Overview } from '../../src/operations/management/api/overview.js';
 import type { RouteDetail } from '../../src/operations/management/api/routes.js';
 import { Failure, Wrapping } from '../components/parts.js';
 import { ProblemList } from '../components/problem-list.js';
@@ -18,10 +18,7 @@ export function RouteView({
 }: TrafficProps & { readonly overview: Overview }): VNode {
   const { data, error } = useJson<RouteDetail>(`routes?${new URLSearchParams({ id }).toString()}`, 4_000);
   const attachments = error?.status === 404 ? [] : (data?.attachments ?? []);
-  const backends = attachments.flatMap(({ rules }) =>
-    rules.flatMap((rule) => rule.backends.map((each) => each.id)),
-  );
-  const problems = overview.problems.filter(({ subject }) => subject === id || backends.includes(subject));
+  const problems = overview.problems.filter((problem) => concerns(problem, id));
   const isCached = attachments.some(({ rules }) =>
     rules.some((rule) => rule.backends.some(({ cache }) => cache)),
   );
@@ -39,6 +36,13 @@ export function RouteView({
         )}
       </div>
       <Failure error={error} />
+      {data?.notServed && (
+        <p class="notice warning">
+          The gateway does not serve this route
+          {data.notServed.hosts.length > 0 && ` for ${data.notServed.hosts.join(', ')}`}.{' '}
+          {data.notServed.reason}
+        </p>
+      )}
       {problems.length > 0 && <ProblemList problems={problems} total={problems.length} />}
       {attachments.map((attachment, i) => (
         <RuleFlow key={i} {...attachment} traffic={traffic?.byId} />

@@ -2,10 +2,10 @@ import type { VNode } from 'preact';
 import { useMemo } from 'preact/hooks';
 
 import { labelOf, partsOf, percentText } from '../../src/operations/management/api/format.js';
-import type { Overview, Problem } from '../../src/operations/management/api/overview.js';
+import type { Overview } from '../../src/operations/management/api/overview.js';
 import type { RouteSummary } from '../../src/operations/management/api/routes.js';
 import { type Listed, ObjectList, type Row, TRAFFIC_COLUMNS } from '../components/object-list.js';
-import { type Column, Failure, isRoute, Wrapping } from '../components/parts.js';
+import { type Column, Failure, Wrapping } from '../components/parts.js';
 import { hitRatio, numberText, orDash } from '../data/numbers.js';
 import { addressScore } from '../data/route-search.js';
 import { useJson } from '../data/use-polling.js';
@@ -17,13 +17,17 @@ const COLUMNS: readonly Column<Row<Route>>[] = [
   {
     title: 'Hosts and paths',
     style: 'wide',
-    cell: ({ hosts, paths }) => (
-      <span class="mono">
-        <Wrapping text={some(hosts)} />{' '}
-        <span class="muted block">
-          <Wrapping text={some(paths)} />
+    cell: ({ hosts, paths, notServed }) => (
+      <>
+        {' '}
+        <span class="mono">
+          <Wrapping text={some(hosts)} />{' '}
+          <span class="muted block">
+            <Wrapping text={some(paths)} />
+          </span>
         </span>
-      </span>
+        {notServed !== undefined && <span class="problem">Not served: {notServed}</span>}
+      </>
     ),
   },
   {
@@ -78,8 +82,10 @@ export function RouteList({
   query,
   ids,
 }: RoutesProps & { readonly ids?: readonly string[] }): VNode {
-  const { data: served, error } = useJson<readonly RouteSummary[]>('routes', undefined, overview.revision);
-  const routes = useMemo(() => listed(served ?? [], overview.problems), [served, overview.problemCount]);
+  // A route that is rejected adds a problem, but no revision.
+  const version = `${overview.revision} ${overview.problemCount}`;
+  const { data: served, error } = useJson<readonly RouteSummary[]>('routes', undefined, version);
+  const routes = useMemo(() => listed(served ?? []), [served]);
   return (
     <>
       <Failure error={error} />
@@ -99,15 +105,9 @@ export function RouteList({
   );
 }
 
-/** Adds the routes that were rejected: the gateway does not serve them, but people look for them here. */
-function listed(served: readonly RouteSummary[], problems: readonly Problem[]): readonly Route[] {
-  const routes = new Map(served.map((route) => [route.id, route]));
-  for (const { subject: id } of problems)
-    if (isRoute(id) && !routes.has(id))
-      routes.set(id, { id, hosts: [], paths: [], backends: [], isCached: false });
-  return [...routes.values()].map((route) => ({
+function listed(routes: readonly RouteSummary[]): readonly Route[] {
+  return routes.map((route) => ({
     ...route,
     terms: [...route.hosts, ...route.paths, ...route.backends.map(labelOf)],
-    dependencies: route.backends,
   }));
 }

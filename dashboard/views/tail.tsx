@@ -2,6 +2,7 @@ import type { VNode } from 'preact';
 
 import { latencyText, partsOf } from '../../src/operations/management/api/format.js';
 import { type Column, Failure, Table, Wrapping } from '../components/parts.js';
+import { StatusBadge } from '../components/status-badge.js';
 import { PauseButton, PauseNotice, usePause } from '../components/pause.js';
 import { QueryForm } from '../components/query-form.js';
 import { matchesFilter, readablePath } from '../data/tail-filter.js';
@@ -42,11 +43,7 @@ const COLUMNS: readonly Column<TailRequest>[] = [
   { title: 'Time', cell: ({ atMs }) => <span class="muted">{CLOCK.format(atMs)}</span> },
   {
     title: 'Status',
-    cell: ({ status }) => (
-      <span class={`badge ${status >= 500 ? 'error' : status >= 400 || status === 0 ? 'warning' : 'ok'}`}>
-        {status === 0 ? 'closed' : status}
-      </span>
-    ),
+    cell: (row) => <StatusBadge {...row} />,
   },
   {
     title: 'Request',

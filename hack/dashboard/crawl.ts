@@ -8,7 +8,7 @@ import { type Session, shows } from './checks.js';
 
 const WIDTHS = [1280, 390];
 const MAX_HEIGHT = 12_000;
-const DEAD = /Page not found|does not use this|No certificate in service matches|It was rejected/;
+const DEAD = /Page not found|does not use this|No certificate in service matches|It does not exist/;
 /** The views whose rows arrive after the page has loaded, and one that needs a choice. */
 const STARTS = {
   '#/tail': 'tbody a',

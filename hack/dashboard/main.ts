@@ -30,6 +30,7 @@ import {
 } from './finding.js';
 import { checkOutages, checkStoppingReplica } from './freshness.js';
 import { checkKeptAdvice, checkTailRows } from './kept-state.js';
+import { checkHealth } from './health.js';
 import { checkLongNames } from './long-names.js';
 
 const HAS_SCREENSHOTS = process.env['SCREENSHOTS'] === '1';
@@ -116,6 +117,7 @@ try {
       stopTraffic();
       return checkExplain(session);
     },
+    health: () => checkHealth(session),
     large: () => {
       stopTraffic();
       return checkLargeConfiguration(session);

@@ -34,6 +34,8 @@ import { TOKENS } from '../control-plane/tokens.js';
 import { productVersion } from '../shared/util/version.js';
 import { Advisor } from '../operations/advice/advisor.js';
 import { DRY_RUN_CONTROLS } from '../controls/dry-run-controls.js';
+import { RecentResponses } from '../operations/diagnostics/error-shares.js';
+import { routeResponses } from '../shared/telemetry/route-responses.js';
 import { routeId, routeKeyPrefixes } from '../operations/diagnostics/object-ids.js';
 import { adviceHandlers } from '../operations/management/advice-handlers.js';
 import { defaultCacheBytes } from '../options/default-sizes.js';
@@ -78,7 +80,8 @@ export async function openManagementPort(
   const clock = container.get(TOKENS.Clock);
   const firewall = new WafHistory(engine.bus, container.get(TOKENS.Metrics));
   const observations = new WafObservations(engine.bus, state.outcome);
-  const diagnostics = createDiagnostics(container, state, firewall);
+  const responses = new RecentResponses(() => routeResponses(engine), clock);
+  const diagnostics = createDiagnostics(container, state, firewall, responses);
   const history = new TrafficHistory(() => trafficTotals(engine), clock);
   const name = replicaName();
   const cache = cacheViewOf(container);
@@ -147,7 +150,7 @@ export async function openManagementPort(
   });
   const sources = { diagnostics, cache, tail, advisor, statuses: state.statuses, served: state.outcome };
   return {
-    ...withHistory(server, history),
+    ...withSampling(server, [history, responses]),
     responder: new NamespaceResponder({ ...sources, now: () => clock.now() }),
   };
 }
@@ -215,12 +218,12 @@ function cacheViewOf(container: Container): CacheView {
 }
 
 /** Samples the traffic for as long as the port is open. */
-function withHistory(
+function withSampling(
   server: ManagementServer,
-  history: TrafficHistory,
+  samplers: readonly (TrafficHistory | RecentResponses)[],
 ): Pick<ManagementServer, 'port' | 'close'> {
   const sampling = new AbortController();
-  void history.run(sampling.signal);
+  for (const sampler of samplers) void sampler.run(sampling.signal);
   return {
     port: server.port,
     close: () => {
@@ -262,7 +265,12 @@ function createAdvisor(container: Container, replica: string, state: ProcessStat
   });
 }
 
-function createDiagnostics(container: Container, state: ProcessState, firewall: WafHistory): Diagnostics {
+function createDiagnostics(
+  container: Container,
+  state: ProcessState,
+  firewall: WafHistory,
+  responses: RecentResponses,
+): Diagnostics {
   const engine = container.get(TOKENS.Engine);
   const clock = container.get(TOKENS.Clock);
   const failures = new BackendFailures(engine.bus, container.get(TOKENS.Logger));
@@ -289,6 +297,7 @@ function createDiagnostics(container: Container, state: ProcessState, firewall: 
     failures: () => failures.current(),
     impaired: () => engine.endpoints.impaired,
     replaced: () => failovers.replaced(),
+    responses: () => responses.current(),
     tiers: () => engine.caches(),
     storing: () => container.get(TOKENS.StoringReport).states,
     now: () => clock.now(),

@@ -8,6 +8,7 @@ import { standbysOf } from '../../shared/ir/http.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import type { StoringState } from '../../shared/ir/storing-state.js';
 import type { Upstream } from '../../shared/ir/upstream.js';
+import { compareText } from '../../shared/util/collections/collections.js';
 import { perObject } from '../../shared/util/lazy.js';
 import { EXPIRY_WARNING_MS, type InventoryEntry } from '../management/api/certificates.js';
 import { bySeverity, type Problem } from '../management/api/overview.js';
@@ -16,6 +17,7 @@ import { certificateInventory } from '../management/certificate-inventory.js';
 import type { ExplainedRequest } from '../management/explained-request.js';
 import type { KnownFailure } from './backend-failures.js';
 import { type EndpointState, EndpointStates } from './endpoint-states.js';
+import { errorShareProblems, type PairResponses } from './error-shares.js';
 import { explainRequest } from './explain.js';
 import { backendId } from './object-ids.js';
 import { objectProblems, type PlannedObjects } from './object-problems.js';
@@ -29,6 +31,7 @@ import {
   refusedListeners,
 } from './unmatched-requests.js';
 import { remedyOf } from '../../shared/causes/object-problems.js';
+import { unservedRoutes } from './unserved-routes.js';
 import { slicePortMismatch } from './slice-port-mismatch.js';
 
 /** The result of the last pass of the control plane. */
@@ -46,6 +49,8 @@ export interface DiagnosticSources {
   readonly impaired: () => readonly UpstreamHealth[];
   /** See `RouteFailovers.replaced`. */
   readonly replaced?: () => ReadonlySet<string>;
+  /** Of the last minute. Absent where nothing is served. */
+  readonly responses?: () => readonly PairResponses[];
   readonly tiers: () => readonly TierState[];
   readonly storing: () => readonly StoringState[];
   readonly now: () => number;
@@ -54,8 +59,6 @@ export interface DiagnosticSources {
   /** Files do not tell whether a backend has endpoints. */
   readonly assumesEndpoints?: boolean;
 }
-
-const MAX_AFFECTED_ROUTES = 100;
 
 /** Reports on the running gateway for operators. Nothing is computed before it is requested. */
 export class Diagnostics {
@@ -78,35 +81,49 @@ export class Diagnostics {
 
   /** Errors first. */
   problems(): readonly Problem[] {
-    const { inputProblems, tiers, storing, now } = this.#sources;
+    const { inputProblems, tiers, now, responses } = this.#sources;
     const served = this.#sources.served();
     const general = [...inputProblems(), ...tiers().flatMap(tierProblems)];
     if (!served) return general;
-    const ofObjects = objectProblems(
-      { ...served, statuses: overlayStoring(served.statuses, storing()) },
-      this.#sources.isStandalone,
-    );
-    return [
+    const ofObjects = this.#ofObjects(served).problems;
+    const known = [
       ...general,
       ...this.#backendProblems(served),
       ...this.#failoverProblems(served),
       ...this.#expiring(served.configuration).flatMap((entry) => expiryProblems(entry, now())),
       ...ofObjects,
       ...literalPatterns(served.configuration),
-      // The problems of files include their classes.
-      ...(this.#sources.isStandalone ? [] : misspelledClasses(served)),
       ...this.#refusalProblems(served, ofObjects),
-    ].sort(bySeverity);
+    ];
+    const pairs = responses?.().filter(({ route }) => this.#index(served).has(route)) ?? [];
+    return [...errorShareProblems(pairs, known), ...known].sort(bySeverity);
   }
 
+  /** With those that are not served. */
   routes(): readonly RouteSummary[] {
     const served = this.#sources.served();
-    return served ? this.#index(served).summaries() : [];
+    if (!served) return [];
+    const all = [...this.#index(served).summaries(), ...this.#ofObjects(served).summaries];
+    return all.sort((a, b) => compareText(a.id, b.id));
   }
 
   route(id: string): RouteDetail | undefined {
     const served = this.#sources.served();
-    return served && this.#index(served).detail(id, this.#endpointStates());
+    if (!served) return undefined;
+    const detail = this.#index(served).detail(id, this.#endpointStates());
+    const unserved = detail ? undefined : this.#ofObjects(served).summaries.find((one) => one.id === id);
+    if (unserved?.notServed === undefined) return detail;
+    return { id, attachments: [], notServed: { reason: unserved.notServed, hosts: unserved.hosts } };
+  }
+
+  #ofObjects(served: Served): ReturnType<typeof unservedRoutes> {
+    const { isStandalone, storing, inputProblems } = this.#sources;
+    const problems = [
+      ...objectProblems({ ...served, statuses: overlayStoring(served.statuses, storing()) }, isStandalone),
+      // The problems of files include their classes.
+      ...(isStandalone ? [] : misspelledClasses(served)),
+    ];
+    return unservedRoutes(served, (id) => this.#index(served).has(id), problems, inputProblems());
   }
 
   objects(): RelatedObjects {
@@ -145,8 +162,8 @@ export class Diagnostics {
     const answers = explained.answers.map((answer) => {
       const backends = answer.rule?.backends ?? [];
       const policies = [answer.rule, ...backends].flatMap((part) => part?.policies ?? []);
-      const isOfRoute = ({ id, severity, subject }: Problem): boolean =>
-        (id !== undefined || severity === 'warning') &&
+      const isOfRoute = ({ id, severity, subject, responses }: Problem): boolean =>
+        (id !== undefined || severity === 'warning' || responses !== undefined) &&
         (subject === answer.routeId || policies.some((one) => one.id === subject));
       const isOfBackend = ({ subject }: Problem): boolean =>
         !assumesEndpoints && backends.some(({ id, share }) => id === subject && share > 0);
@@ -181,9 +198,7 @@ export class Diagnostics {
     return [...new Map(problems.map((problem) => [problem.subject + problem.cause, problem])).values()].map(
       (problem) => ({
         ...problem,
-        routes: (users.get(problem.subject) ?? [])
-          .filter((id) => index.sendsTo(id, problem.subject))
-          .slice(0, MAX_AFFECTED_ROUTES),
+        routes: (users.get(problem.subject) ?? []).filter((id) => index.sendsTo(id, problem.subject, states)),
       }),
     );
   }

@@ -1,7 +1,7 @@
 import { splitRouteKey } from '../../shared/formats/object-keys.js';
 import { titleOf } from '../../controls/definitions.js';
 import { type Closure, closureOf } from '../../controls/ip-acl/config.js';
-import { type HttpRoute, type HttpRule, standbysOf, type VirtualHost } from '../../shared/ir/http.js';
+import { type HttpRoute, type HttpRule, type VirtualHost } from '../../shared/ir/http.js';
 import type { Listener, Server } from '../../shared/ir/listener.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import type { Refusal, Upstream } from '../../shared/ir/upstream.js';
@@ -167,11 +167,19 @@ export class RouteIndex {
     return refusal ?? closure;
   }
 
-  /** Whether a route sends requests to a backend, which with weight 0 it does only to a standby. */
-  sendsTo(id: string, backend: string): boolean {
-    return this.#rulesOf(id)
-      .flatMap((rule) => [...rule.backends.filter(({ weight }) => weight > 0), ...standbysOf(rule)])
-      .some(({ upstream }) => upstream !== undefined && backendId(upstream) === backend);
+  has(id: string): boolean {
+    return this.#routes.has(id) || this.#streams.has(id);
+  }
+
+  /** Whether a backend gets requests of a route at present. One with weight 0, or one that failover replaces, gets none. */
+  sendsTo(id: string, backend: string, states: EndpointStates): boolean {
+    return this.#rulesOf(id).some((rule) => {
+      const { shares } = distributionOf(rule, this.#upstreams, states);
+      return rule.backends.some(
+        ({ upstream }, index) =>
+          upstream !== undefined && backendId(upstream) === backend && shares[index] !== 0,
+      );
+    });
   }
 
   #partsOf(id: string) {

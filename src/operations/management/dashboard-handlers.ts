@@ -40,7 +40,7 @@ export function dashboardHandlers(view: DashboardView): Record<string, Handler> 
         ? compactJson(found)
         : {
             status: 404,
-            body: 'The gateway does not serve this route. It was rejected, or it does not exist.\n',
+            body: 'The gateway does not serve this route. It does not exist, or it belongs to another controller.\n',
           };
     },
   };

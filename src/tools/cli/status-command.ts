@@ -168,9 +168,16 @@ function entryOf(
       ),
       ...new Set(fixes.map((problem) => `Fix: ${remedyText(problem)}`)),
       ...others.flatMap(detailsOf),
-      ...backends.map(({ subject }) => `Its backend ${labelOf(subject)} is unhealthy.`),
+      ...new Set(backends.map(dependencyText)),
     ],
   };
+}
+
+function dependencyText({ subject }: Problem): string {
+  const { kind } = parseObjectKey(subject);
+  return kind === 'Gateway' || kind === 'ListenerSet'
+    ? `It is not served, because of ${labelOf(subject)}.`
+    : `Its backend ${labelOf(subject)} is unhealthy.`;
 }
 
 function verdictOf(problems: readonly Problem[]): Entry['verdict'] {

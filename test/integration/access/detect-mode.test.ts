@@ -303,7 +303,7 @@ describe('detect mode', () => {
 
     it('refuses what is no address', async () => {
       const error: unknown = await explain('enforced', '10.0.0.0/8').catch((thrown: unknown) => thrown);
-      expect(String(error)).to.include('--client: 10.0.0.0/8 is not an IP address');
+      expect(String(error)).to.include('The client "10.0.0.0/8" is not an IP address');
     });
   });
 });

@@ -136,7 +136,9 @@ describe('GatewayProcess on files', function () {
     expect(await explainCommand(['GET', 'http://127.0.0.1:1/'], { mgmt: base })).to.include(
       'No HTTP listener',
     );
-    const wrong: unknown = await explainCommand(['nothing'], { mgmt: base }).catch((error: unknown) => error);
+    const wrong: unknown = await explainCommand(['/nothing'], { mgmt: base }).catch(
+      (error: unknown) => error,
+    );
     expect(wrong).to.have.property('code', 'ERR_USAGE');
   });
 

@@ -1,3 +1,4 @@
+import { GRPC_CODES, isGrpcServerError } from '../../../shared/formats/http/grpc-status.js';
 import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
 import { addressOf } from '../../pipeline/exchange/attempts/endpoint-names.js';
@@ -27,7 +28,8 @@ interface Attempt {
 }
 
 type Finished = Attempt &
-  Pick<ExchangeRecord, 'status' | 'upstreamHeadAt' | 'termination' | 'isAttemptForgotten'>;
+  Pick<ExchangeRecord, 'status' | 'upstreamHeadAt' | 'termination' | 'isAttemptForgotten'> &
+  Partial<Pick<ExchangeRecord, 'grpc'>>;
 
 interface Suspect {
   serverErrors: number;
@@ -77,16 +79,21 @@ export class BackendWatch {
 
   /** Costs one comparison while no endpoint fails. */
   record(record: Finished): void {
-    if (record.status >= 500 || this.#suspects.size > 0) this.#recordResponse(record);
+    if (record.status >= 500 || record.grpc || this.#suspects.size > 0) this.#recordResponse(record);
   }
 
   #recordResponse(record: Finished): void {
-    const { status, endpoint } = record;
+    const { status, endpoint, grpc } = record;
     const backend = record.backend?.upstream?.key;
     if (backend === undefined || !endpoint || record.upstreamHeadAt === 0 || record.termination === 'gateway')
       return;
     if (record.isAttemptForgotten) return;
     if (status >= 500) this.recordFailure(record, { kind: 'status', detail: `repeated ${status} responses` });
+    else if (grpc && isGrpcServerError(grpc.code))
+      this.recordFailure(record, {
+        kind: 'status',
+        detail: `repeated gRPC status ${GRPC_CODES[grpc.code] ?? ''}`,
+      });
     else this.#recordSuccess(backend, endpoint);
   }
 

@@ -1,4 +1,5 @@
 /** The JSON of `/trickster/overview`. The files of this folder are shared with the dashboard and import nothing from Node. */
+import { percentText } from './format.js';
 import type { TrafficSample } from './traffic.js';
 import type { ProblemRecord } from '../../../shared/causes/problem-message.js';
 
@@ -41,7 +42,9 @@ export interface Problem extends Partial<Pick<ProblemRecord, 'id' | 'field' | 'e
   readonly fix: string;
   /** When it was last seen, for a problem that only requests reveal. */
   readonly atMs?: number;
-  /** Ids of the routes that use a failing backend. */
+  /** For a high share of server errors: the counts of the last minute. */
+  readonly responses?: ResponseShare;
+  /** Ids of the routes that send requests to a failing backend, or that a failing Gateway does not serve. */
   readonly routes?: readonly string[];
   /** The object's status reports it as a condition, too. */
   readonly isCondition?: boolean;
@@ -53,6 +56,22 @@ export interface Problem extends Partial<Pick<ProblemRecord, 'id' | 'field' | 'e
   };
   /** Set if only these replicas report the problem. */
   readonly replicas?: readonly string[];
+}
+
+export interface ResponseShare {
+  /** Responses with 5xx, and gRPC calls with an equivalent status. */
+  readonly errors: number;
+  readonly requests: number;
+}
+
+export function errorShareText({ errors, requests }: ResponseShare): string {
+  const counts = `${errors.toLocaleString('en')} of ${requests.toLocaleString('en')}`;
+  return `${percentText(errors / requests)} of requests got a server error in the last minute (${counts}).`;
+}
+
+/** Whether a problem counts against an object: as its own, or because it affects that route. */
+export function concerns({ subject, routes }: Problem, id: string): boolean {
+  return subject === id || routes?.includes(id) === true;
 }
 
 export function bySeverity(a: Problem, b: Problem): number {

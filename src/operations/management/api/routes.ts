@@ -11,12 +11,16 @@ export interface RouteSummary {
   /** `Service/shop/cart/80`. */
   readonly backends: readonly string[];
   readonly isCached: boolean;
+  /** Why the gateway does not serve the route. It then has only its hosts. */
+  readonly notServed?: string;
 }
 
 /** The JSON of `/trickster/routes?id=…`. */
 export interface RouteDetail {
   readonly id: string;
+  /** Empty if the route is not served. */
   readonly attachments: readonly RouteAttachment[];
+  readonly notServed?: { readonly reason: string; readonly hosts: readonly string[] };
 }
 
 /** A route as one Gateway serves it, or one host of an Ingress. */

@@ -13,6 +13,7 @@ import {
 import { type Detection, mergeDetections } from '../../../operations/management/api/detections.js';
 import {
   bySeverity,
+  errorShareText,
   MAX_PROBLEMS,
   type Overview,
   type Problem,
@@ -263,15 +264,24 @@ function mergeProblems(responses: Responses<Overview>): readonly Problem[] {
   );
   const merged = sumBy(
     reports,
-    ({ problem }) => `${problem.subject}\n${problem.cause}`,
-    (a, b) => ({
-      problem: (b.problem.atMs ?? 0) > (a.problem.atMs ?? 0) ? b.problem : a.problem,
-      names: [...a.names, ...b.names],
-    }),
+    ({ problem }) => `${problem.subject}\n${problem.responses ? '' : problem.cause}`,
+    (a, b) => ({ problem: joinProblems(a.problem, b.problem), names: [...a.names, ...b.names] }),
   );
   return merged.map(({ problem, names }) =>
     names.length < responses.length ? { ...problem, replicas: names } : problem,
   );
+}
+
+/** Shares of errors are added up. Of other reports, the newer one stays. */
+function joinProblems(a: Problem, b: Problem): Problem {
+  if (!a.responses || !b.responses) return (b.atMs ?? 0) > (a.atMs ?? 0) ? b : a;
+  const responses = {
+    errors: a.responses.errors + b.responses.errors,
+    requests: a.responses.requests + b.responses.requests,
+  };
+  const routes = [...new Set([...(a.routes ?? []), ...(b.routes ?? [])])];
+  const worse = bySeverity(a, b) > 0 ? b : a;
+  return { ...worse, responses, cause: errorShareText(responses), ...(worse.routes && { routes }) };
 }
 
 /** Stops at the newest sample that every replica has taken. A later one would show a part of the traffic as a drop. */
