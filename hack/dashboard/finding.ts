@@ -20,13 +20,18 @@ import { type Session, shows } from './checks.js';
 
 export const TENANTS = httpRoute('tenants', '*.tenants.localhost', [rule('all', '/', ['web'])]);
 
-/** Adds what the demo lacks for every view to have rows: firewalls, a limit in detect mode, a wildcard and an Ingress. */
+/** Adds what the demo lacks for every view to have rows: firewalls, a limit in detect mode, a wildcard, a rejected route and an Ingress. */
 export function furtherObjects(): readonly object[] {
   const documents = parseAllDocuments(readFileSync('examples/standalone/tls/localhost.yaml', 'utf8'));
   const secret = documents.map((one) => one.toJS() as { kind: string }).find(({ kind }) => kind === 'Secret');
   return [
     shopFirewall(),
     TENANTS,
+    k8s.manifest('HTTPRoute', 'default/rejected', {
+      parentRefs: [{ name: 'demo', sectionName: 'absent' }],
+      hostnames: ['news.localhost'],
+      rules: [k8s.ruleTo('web')],
+    }),
     k8s.trafficPolicy('default/tenant-firewall', 'tenants', { waf: { mode: 'detect' } }),
     k8s.trafficPolicy('default/blog-trial', 'blog', {
       rateLimits: [{ limit: 1, window: '1s', mode: 'detect' }],
@@ -74,6 +79,7 @@ export async function checkSearches({ page, gateway, check, open, screenshot }: 
         ['https://API.localhost/orders/7?x=1', 'default/checkout', 1],
         ['shop.localhost:8480', 'default/storefront', 1],
         ['acme.tenants.localhost', 'default/tenants', 1],
+        ['http://news.localhost/today', 'default/rejected', 1],
         ['api.localhost:8480', 'default/c', 2],
       ] as const) {
         await page.getByLabel('Search').fill(text);
