@@ -295,7 +295,7 @@ spec:
       // no gRPC call,
       'routeGrpcCalls',
       // no configuration file that was changed, and nothing went wrong.
-      ...(['configRestartRequired', 'reconcileErrors', 'tracingSpans'] as const),
+      ...(['configRestartRequired', 'reconcileErrors', 'tracingSpans', 'tracingLogRecords'] as const),
     ];
     await sendRequest();
     let text = '';
