@@ -11,6 +11,8 @@ import { hasEpoll } from '../../transport/epoll/system-calls.js';
 import { loadKoffi } from '../../transport/load-koffi.js';
 import type { StoredObject } from '../stores/cache-store.js';
 import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
+import type { Exchange } from '../../pipeline/exchange/exchange.js';
+import { type FileSpan, WRITTEN, type WriteOutcome } from '../../transport/transport.js';
 
 /** A smaller body is cheaper to copy than to send with a second system call. */
 const MIN_BODY_BYTES = 48 * 1024;
@@ -50,7 +52,8 @@ export class SendableCopies {
 
   /** Like `admits`, and counts a range of the body. Ranges are not known to be popular. */
   admitsRange(object: StoredObject, bytes: number, rangeBytes: number): boolean {
-    if (rangeBytes < MIN_BODY_BYTES || !this.admits(object, bytes)) return false;
+    if (rangeBytes < MIN_BODY_BYTES || object.isTransient === true || !this.admits(object, bytes))
+      return false;
     if (this.#copies.has(object)) return true;
     const total = (this.#rangeBytes.get(object) ?? 0) + rangeBytes;
     this.#rangeBytes.set(object, total);
@@ -58,14 +61,31 @@ export class SendableCopies {
     return total > RANGES_PER_COPY * bytes;
   }
 
+  /**
+   * Sends the bytes of a body that `span` names, and advances it. Returns undefined if the caller must send them itself.
+   * The copy is created here, so call it only for a body that was admitted.
+   */
+  send(exchange: Exchange, object: StoredObject, body: Buffer, span: FileSpan): WriteOutcome | undefined {
+    let fd = this.#find(object);
+    if (fd === undefined) {
+      // An empty span shows whether a copy would be of any use.
+      const outcome = exchange.respondFile({ fd: -1, offset: 0, length: 0 });
+      if (outcome !== WRITTEN) return outcome;
+      fd = this.#create(object, body);
+      if (fd === undefined) return undefined;
+    }
+    span.fd = fd;
+    return exchange.respondFile(span);
+  }
+
   /** The descriptor stays open until the current task ends. */
-  find(object: StoredObject): number | undefined {
+  #find(object: StoredObject): number | undefined {
     const copy = this.#copies.get(object);
     if (copy) copy.isRecent = true;
     return copy?.fd;
   }
 
-  create(object: StoredObject, body: Buffer): number | undefined {
+  #create(object: StoredObject, body: Buffer): number | undefined {
     if (!this.admits(object, body.length)) return undefined;
     this.#watchIdleness();
     const memory = new MemoryLease('sendfile', object.response.namespace);
@@ -102,6 +122,11 @@ export class SendableCopies {
     clearInterval(this.#timer);
     this.#timer = undefined;
   }
+}
+
+/** Other connections have to encrypt or frame the bytes. */
+export function isPlainHttp1({ request, context }: Exchange): boolean {
+  return request.protocol === '1.1' && !context.secure;
 }
 
 type NativeFunction = (...values: readonly (string | number)[]) => number;

@@ -1,7 +1,7 @@
 import type { ContentCoding } from '../../../shared/ir/http.js';
 import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
 import type { Exchange, ResponseSource, StoredBody } from '../../pipeline/exchange/exchange.js';
-import { FAILED, type FileSpan, PENDING, WRITTEN, type WriteOutcome } from '../../transport/transport.js';
+import { FAILED, type FileSpan, PENDING, type WriteOutcome } from '../../transport/transport.js';
 import type { EncodedVariants } from '../encodings/encoded-variants.js';
 import type { CacheStore, StoredObject } from '../stores/cache-store.js';
 import { MAX_VIEW_BYTES } from '../stores/limits.js';
@@ -131,19 +131,9 @@ export class StoredBodySource implements ResponseSource, StoredBody {
   #sendCopy(copies: SendableCopies): WriteOutcome | undefined {
     if (!this.#lease) return undefined;
     const { object, body } = this.#lease;
-    let fd = copies.find(object);
-    if (fd === undefined) {
-      // An empty span shows whether a copy would be of any use.
-      span.length = 0;
-      const outcome = this.#exchange.respondFile(span);
-      if (outcome !== WRITTEN) return outcome;
-      fd = copies.create(object, body);
-      if (fd === undefined) return undefined;
-    }
-    span.fd = fd;
     span.offset = this.#at;
     span.length = this.#end - this.#at;
-    const outcome = this.#exchange.respondFile(span);
+    const outcome = copies.send(this.#exchange, object, body, span);
     this.#at = span.offset;
     return outcome;
   }

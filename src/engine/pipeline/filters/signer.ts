@@ -4,6 +4,8 @@ import { createCipheriv, createDecipheriv, createHmac, randomBytes, timingSafeEq
 export class Signer {
   #current: Buffer;
   #earlier: readonly Buffer[] = [];
+  /** Every mirrored request gets the same text. */
+  #latest: { readonly content: string; readonly purpose: string; readonly token: string } | undefined;
 
   /** @param key at least 32 random bytes; only holders of this key can verify the tokens. */
   constructor(key: Buffer = randomBytes(32)) {
@@ -14,11 +16,15 @@ export class Signer {
   setKeys([current, ...earlier]: readonly [Buffer, ...Buffer[]]): void {
     this.#current = current;
     this.#earlier = earlier;
+    this.#latest = undefined;
   }
 
   /** @param content without a dot. */
   sign(content: string, purpose: string): string {
-    return `${content}.${signatureOf(this.#current, purpose, content).toString('base64url')}`;
+    if (this.#latest?.content === content && this.#latest.purpose === purpose) return this.#latest.token;
+    const token = `${content}.${signatureOf(this.#current, purpose, content).toString('base64url')}`;
+    this.#latest = { content, purpose, token };
+    return token;
   }
 
   /**
