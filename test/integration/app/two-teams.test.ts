@@ -272,6 +272,8 @@ describe('two teams on one Gateway and one hostname', function () {
         expect(reports.join()).to.contain(`"address": "127.0.0.1:${team.ports[0]}"`);
         expectNothingOf(other, [...reports, ...tail()]);
         const { total, routes, misses, tiers } = JSON.parse(reports[1]!) as CacheReport;
+        // `saved` counts all namespaces.
+        expect(reports[1]).not.to.contain('"saved"');
         expect([total.objects, total.hits, tiers]).to.deep.equal([2, 2 * (rounds - 1), []]);
         expect(routes.map(({ requests }) => requests)).to.deep.equal([3 * rounds]);
         expect(misses.reduce((sum, { requests }) => sum + requests, 0)).to.be.within(1, rounds + 2);

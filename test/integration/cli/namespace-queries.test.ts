@@ -17,6 +17,7 @@ import { cacheCommand } from '../../../src/tools/cli/cache-command.js';
 import { explainCommand } from '../../../src/tools/cli/explain-command.js';
 import { serveMerged } from '../../../src/tools/cli/plugin/merged-server.js';
 import { serveNamespace } from '../../../src/tools/cli/plugin/namespace-server.js';
+import { withCommandFirst } from '../../../src/tools/cli/plugin/plugin-program.js';
 import { TricksterQueries } from '../../../src/tools/cli/plugin/trickster-queries.js';
 import { statusCommand } from '../../../src/tools/cli/status-command.js';
 import { tailCommand } from '../../../src/tools/cli/tail-command.js';
@@ -196,6 +197,11 @@ describe('kubectl trickster -n', function () {
   it('prints advice when the observation has ended', async () => {
     const advice = await adviseCommand('web', { ...team, for: '1s', output: 'text' }, () => undefined);
     expect(advice).to.contain('for 1s. Savings are for an empty cache');
+  });
+
+  it('takes the namespace before the command too', () => {
+    for (const flag of [['-n', 'shop'], ['-nshop'], ['--namespace', 'shop'], ['--namespace=shop'], []])
+      expect(withCommandFirst([...flag, 'explain', 'URL'])).to.deep.equal(['explain', ...flag, 'URL']);
   });
 
   it('passes on the error for an invalid parameter', async () => {

@@ -38,9 +38,17 @@ export async function runPlugin(argv: readonly string[]): Promise<number> {
     createPlugin((code) => {
       exitCode = code;
     }),
-    argv,
+    withCommandFirst(argv),
   );
   return failure || exitCode;
+}
+
+/** Users of kubectl also write the namespace before the command, where it is not an option. */
+export function withCommandFirst(argv: readonly string[]): readonly string[] {
+  const [first = ''] = argv;
+  if (!/^(?:-n|--namespace(?:=|$))/.test(first)) return argv;
+  const length = first === '-n' || first === '--namespace' ? 2 : 1;
+  return [...argv.slice(length, length + 1), ...argv.slice(0, length), ...argv.slice(length + 1)];
 }
 
 export function createPlugin(exit: (code: number) => void = () => undefined): Command {

@@ -24,7 +24,7 @@ commands:
     reject: [rival, Warning]
   - run: . "$REPOSITORY/test/e2e/cases/45-team-queries/users.sh"; as edit "$(guide 2)"
     expect: ['TricksterCachePolicy e2e-.*/storefront', '\d+ ready']
-  - run: . "$REPOSITORY/test/e2e/cases/45-team-queries/users.sh"; as edit "kubectl trickster explain -n $NAMESPACE http://rival.$CASE.test/"
+  - run: . "$REPOSITORY/test/e2e/cases/45-team-queries/users.sh"; as edit "kubectl trickster -n $NAMESPACE explain http://rival.$CASE.test/"
     expect: ['No route in namespace e2e-team-queries matches']
     reject: [e2e-rival, rival.example]
   - run: |
@@ -55,14 +55,14 @@ commands:
   # RBAC decides.
   - run: |
       . "$REPOSITORY/test/e2e/cases/45-team-queries/users.sh"
-      as edit "kubectl trickster tail -n e2e-rival" || echo "exit $?"
-      as edit "kubectl trickster tail" || echo "exit $?"
+      as edit "kubectl trickster tail -n e2e-rival" 2>&1 || echo "exit $?"
+      as edit "kubectl trickster tail" 2>&1 || echo "exit $?"
     expect: ['You need the role edit.* in namespace e2e-rival\.\s+exit 3', 'add -n NAMESPACE.*\s+exit 3']
   - run: |
       . "$REPOSITORY/test/e2e/cases/45-team-queries/users.sh"
       as view "kubectl get -n $NAMESPACE trickstercachepolicies,httproutes -o name"
-      as view "kubectl get -n $NAMESPACE tricksterqueries" || true
-      as view "$(guide 3)" || echo "exit $?"
+      as view "kubectl get -n $NAMESPACE tricksterqueries" 2>&1 || true
+      as view "$(guide 3)" 2>&1 || echo "exit $?"
     expect: ['trickstercachepolicy.*/storefront', 'cannot list resource "tricksterqueries"', 'exit 3']
   # The gateway deletes a query that nobody else does.
   - run: |
