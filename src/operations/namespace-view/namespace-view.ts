@@ -15,7 +15,7 @@ import type { AdviceRequest } from '../management/advice-handlers.js';
 import type { Advice } from '../management/api/advice.js';
 import type { CacheReport } from '../management/api/cache.js';
 import { responseText } from '../management/api/explain.js';
-import type { Problem } from '../management/api/overview.js';
+import { errorShareText, type Problem } from '../management/api/overview.js';
 import type { BackendView, ExplainedResponse, Explanation, RuleView } from '../management/api/routes.js';
 import type { CacheView } from '../management/cache-handler.js';
 import type { ExplainedRequest } from '../management/explained-request.js';
@@ -24,7 +24,7 @@ import { servedIn } from './served-in.js';
 
 /** What operators see. */
 export interface OperatorView {
-  readonly diagnostics: Pick<Diagnostics, 'about' | 'explain'>;
+  readonly diagnostics: Pick<Diagnostics, 'about' | 'explain' | 'problems'>;
   readonly statuses: () => readonly HeldStatus[];
   readonly cache: CacheView;
 }
@@ -55,7 +55,7 @@ export class NamespaceView {
   }
 
   problems(): readonly Problem[] {
-    return this.#problems(this.#all.diagnostics.about(this.#own).problems());
+    return [...this.#gatewayProblems(), ...this.#problems(this.#all.diagnostics.about(this.#own).problems())];
   }
 
   /** Only the namespace's routes are matched, so a URL that they do not match reveals nothing about who serves it. */
@@ -164,16 +164,45 @@ export class NamespaceView {
       if (!this.#isOwn(subject)) return routes?.length ? [this.#backendProblem(problem, routes)] : [];
       // A problem with an id is about the object's own fields. Others can quote the error of a Gateway's policy.
       const shown = id === undefined ? this.#names.guard(cause) : this.#names.withhold(cause);
-      const details = defined({ id, field, effect, atMs, routes, isCondition, condition });
+      const details = defined({
+        id,
+        field,
+        effect,
+        atMs,
+        routes,
+        isCondition,
+        condition,
+        responses: problem.responses,
+      });
       return [{ severity, subject, cause: shown, fix: this.#mask(fix), ...details }];
     });
   }
 
-  #backendProblem({ severity, subject }: Problem, routes: readonly string[]): Problem {
+  /** A failing Gateway of another namespace leaves routes unserved, although their own conditions are true. */
+  #gatewayProblems(): readonly Problem[] {
+    const found = this.#all.diagnostics.problems().flatMap(({ severity, subject, routes = [] }) => {
+      const own = routes.filter((route) => this.#isOwn(route));
+      if (own.length === 0 || this.#isOwn(subject) || !/^(?:Gateway|ListenerSet)\//.test(subject)) return [];
+      const cause = 'It has an error, so routes of this namespace are not served.';
+      return {
+        severity,
+        subject: this.#mask(subject),
+        cause,
+        fix: 'Ask its owners to check its status.',
+        routes: own,
+      };
+    });
+    return [...new Map(found.map((problem) => [problem.subject, problem])).values()];
+  }
+
+  /** A share of errors counts only the requests of the namespace's own routes. */
+  #backendProblem({ severity, subject, responses }: Problem, routes: readonly string[]): Problem {
     return {
       severity,
       subject: this.#mask(subject),
-      cause: 'The backend is in another namespace, and has missing or failing endpoints.',
+      cause: responses
+        ? errorShareText(responses)
+        : 'The backend is in another namespace, and has missing or failing endpoints.',
       fix: "Ask the backend's owners to check its endpoints.",
       routes,
     };

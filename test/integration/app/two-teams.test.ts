@@ -371,6 +371,26 @@ describe('two teams on one Gateway and one hostname', function () {
     expectNothingOf(omega, [explained]);
   });
 
+  it("says that the other team's Gateway does not serve a route, but not why", async () => {
+    const listener = {
+      name: 'omega',
+      protocol: 'HTTPS',
+      port: gateway.ports.https,
+      allowedRoutes: { namespaces: { from: 'All' } },
+      tls: { certificateRefs: [{ name: 'omega-tls' }] },
+    };
+    await gateway.edit([
+      k8s.gatewayClass(),
+      k8s.addressPool(),
+      k8s.gateway('omega-0/edge', [listener]),
+      k8s.httpRoute('alpha-0/web', { namespace: 'omega-0', name: 'edge' }, [k8s.ruleTo('web')]),
+      k8s.serviceAt('alpha-0/web', ports.get('alpha')![0]),
+    ]);
+    const status = await ask({ namespace: 'alpha-0' } as Team, 'status');
+    expect(status).to.contain('routes of this namespace are not served');
+    expectNothingOf({ name: 'omega', namespace: 'omega-0', ports: ports.get('omega')! }, [status]);
+  });
+
   it('limits the tails of a namespace, and leaves those of operators and other teams alone', async () => {
     const teamOf = (namespace: string) => ({ namespace }) as Team;
     for (const namespace of ['a', 'b', 'c', 'd', 'e'])
