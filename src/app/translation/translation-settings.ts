@@ -185,6 +185,9 @@ function settingsByPort(listeners: Options['listeners']): (port: number) => List
 /** The same options, with the classes of further controllers served. */
 export function servingControllers(options: Options, controllers: readonly string[]): Options {
   const { kubernetes } = options;
-  const ingress = { ...kubernetes.ingress, controllers: [...kubernetes.ingress.controllers, ...controllers] };
+  const ingress = {
+    ...kubernetes.ingress,
+    controllers: [...new Set([...kubernetes.ingress.controllers, ...controllers])],
+  };
   return { ...options, kubernetes: { ...kubernetes, ingress } };
 }

@@ -1,4 +1,4 @@
-import { translateSnapshot } from '../../app/translation/translate-files.js';
+import { createSnapshotTranslator } from '../../app/translation/translate-files.js';
 import { type ClusterSnapshot, EMPTY_CLUSTER } from '../../control-plane/apis/cluster-snapshot.js';
 import { formatProblem } from '../../control-plane/files/file-problem.js';
 import { readDocument } from '../../control-plane/files/read-document.js';
@@ -14,6 +14,7 @@ import { type DiffFormat, printDiff } from '../diff/print-diff.js';
 import { memoized } from '../diff/settings.js';
 import { EXIT } from './exit-codes.js';
 import { addMissingCertificates, addMissingResources } from './missing-resources.js';
+import { reportProgress } from './progress/progress.js';
 import type { Report } from './validate-command.js';
 
 export interface DiffOptions {
@@ -70,15 +71,18 @@ export function diffClusters(
 ): Report {
   // The configuration file may allow filters. Assuming that it does not would hide every change to their rules.
   const classDefaults = { ...settings.classDefaults, ...(options.config === undefined && { filters: true }) };
+  const translateSnapshot = createSnapshotTranslator({ assumesOwnServices: true });
   const translate = (cluster: ClusterSnapshot) => {
+    reportProgress('translating');
     const given = { cluster, options: { ...settings, classDefaults } };
     const input = options.addMissingResources === true ? addMissingResources(cluster, given.options) : given;
-    return translateSnapshot(input.options, input.cluster, { assumesOwnServices: true });
+    return translateSnapshot(input.options, input.cluster);
   };
   const [old, changed] =
     options.standalone === true
       ? [translate(withDefaultAge(before, NEWEST)), translate(withDefaultAge(after, NEWEST))]
       : [translate(before), translate(withAges(after, before, new Date().toISOString()))];
+  reportProgress('comparing');
   const diff = diffTranslations(
     { ...old, services: before.Service },
     { ...changed, services: after.Service },

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 
 import { diagnosticsOfFiles } from '../../app/translation/diagnostics-of-files.js';
 import { useGeoFiles } from '../../app/geo-databases.js';
-import { translateSnapshot } from '../../app/translation/translate-files.js';
+import { createSnapshotTranslator } from '../../app/translation/translate-files.js';
 import { formatProblem } from '../../control-plane/files/file-problem.js';
 import { readFiles } from '../../control-plane/files/read-files.js';
 import { NEWEST } from '../../control-plane/files/tracked-object.js';
@@ -12,6 +12,7 @@ import { withDefaultAge } from '../diff/apply-objects.js';
 import { EXIT } from './exit-codes.js';
 import { type ExplainOptions, parseRequest, printExplanation } from './explain-command.js';
 import { addMissingCertificates, addMissingResources } from './missing-resources.js';
+import { reportProgress } from './progress/progress.js';
 import type { Translated, TranslateOptions } from './translate-command.js';
 import { assumingFilters, findProblems } from './validate-command.js';
 
@@ -39,8 +40,12 @@ export async function explainFiles(
   const input = options.addMissingResources === true ? addMissingResources(state.cluster, loaded) : undefined;
   const cluster = withDefaultAge(input ? addMissingCertificates(input.cluster) : state.cluster, NEWEST);
   const settings = assumingFilters(input?.options ?? loaded, state, options.config);
-  const served = { ...translateSnapshot(settings, cluster, { assumesOwnServices: true }), cluster };
-  const problems = findProblems(state, loaded, options.config).filter(({ severity }) => severity !== 'note');
+  const translate = createSnapshotTranslator({ assumesOwnServices: true });
+  reportProgress('translating');
+  const served = { ...translate(settings, cluster), cluster };
+  const problems = findProblems(state, loaded, options.config, translate).filter(
+    ({ severity }) => severity !== 'note',
+  );
   return {
     text: printExplanation(
       diagnosticsOfFiles(served).explain(request) ?? {},

@@ -28,6 +28,7 @@ import { addCompare } from './compare/definition.js';
 import { addCompletion, COMPLETION_REQUEST } from './completion.js';
 import { EXIT } from './exit-codes.js';
 import { addMissing, PATHS, printResult, standardInputFor } from './file-arguments.js';
+import { withProgress } from './progress/progress.js';
 import { addQueryCommands, purgeDefinition } from './operator-commands.js';
 import { readToken } from './query-management.js';
 import { demoOriginCommand } from './demo-origin-command.js';
@@ -222,7 +223,9 @@ function addValidate(program: Command, exit: Exit): void {
     const input = await standardInputFor(paths);
     const report = flags.cluster
       ? await (await import('./plugin/validate-live.js')).validateLive(flags)
-      : (await import('./validate-command.js')).validateCommand(paths, { ...flags, ...input });
+      : await withProgress(async () =>
+          (await import('./validate-command.js')).validateCommand(paths, { ...flags, ...input }),
+        );
     exit(printResult(report));
   });
 }
@@ -237,7 +240,8 @@ function addTranslate(program: Command, exit: Exit): void {
     .addOption(config())
     .action(async (paths: string[], options: TranslateOptions) => {
       const { translateCommand } = await import('./translate-command.js');
-      exit(printResult(translateCommand(paths, { ...options, ...(await standardInputFor(paths)) })));
+      const input = await standardInputFor(paths);
+      exit(printResult(await withProgress(() => translateCommand(paths, { ...options, ...input }))));
     });
 }
 
@@ -272,7 +276,7 @@ function addDiff(program: Command, exit: Exit): void {
     .action(async (before: string, after: string, options: DiffOptions) => {
       const { diffCommand } = await import('./diff-command.js');
       const input = await standardInputFor([before, after, ...(options.common ?? [])]);
-      exit(printResult(diffCommand(before, after, { ...options, ...input })));
+      exit(printResult(await withProgress(() => diffCommand(before, after, { ...options, ...input }))));
     });
 }
 
@@ -375,7 +379,8 @@ function addOperatorCommands(program: Command, exit: Exit): void {
         self.error('error: --config and --add-missing-resources need --source');
       if (!source) return false;
       const { explainFiles } = await import('./explain-files.js');
-      exit(printResult(await explainFiles(words, source, { ...flags, ...(await standardInputFor(source)) })));
+      const input = await standardInputFor(source);
+      exit(printResult(await withProgress(() => explainFiles(words, source, { ...flags, ...input }))));
       return true;
     },
   });

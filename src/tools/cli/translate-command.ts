@@ -9,6 +9,7 @@ import { loadOptions } from '../../options/parse-options.js';
 import { usageError } from '../../shared/util/errors.js';
 import { EXIT } from './exit-codes.js';
 import { addMissingResources } from './missing-resources.js';
+import { reportProgress } from './progress/progress.js';
 import { printedConfiguration } from '../../shared/ir/printed-configuration.js';
 
 export interface TranslateOptions {
@@ -38,9 +39,11 @@ export function translateCommand(paths: readonly string[], options: TranslateOpt
     options.addMissingResources === true
       ? addMissingResources(cluster, loaded)
       : { cluster, options: loaded };
+  reportProgress('translating');
   const { configuration, statuses, events } = translateSnapshot(input.options, input.cluster);
   // An Ingress of a class that is not served has no status, so nothing else would mention it.
   const unserved = ingressClassProblems({ ...state, cluster: input.cluster }, ingressSettings(input.options));
+  reportProgress('printing');
   return {
     text: print(
       {

@@ -1,7 +1,7 @@
 import { loadOptions } from '../../options/parse-options.js';
 import type { Options } from '../../options/schema.js';
 import { describeObjectKey } from '../../shared/formats/object-keys.js';
-import { translateSnapshot } from '../../app/translation/translate-files.js';
+import { createSnapshotTranslator } from '../../app/translation/translate-files.js';
 import { ingressSettings, servingControllers } from '../../app/translation/translation-settings.js';
 import { describeAnnotation, describeForeignPolicy } from '../../control-plane/apis/foreign-policy.js';
 import { GATEWAY_GROUP } from '../../control-plane/apis/groups.js';
@@ -27,6 +27,7 @@ import { firewallProblems } from '../../app/translation/firewall-rules.js';
 import { gatewayClassProblems, ingressClassProblems } from '../../app/translation/class-problems.js';
 import { likelyMistakes } from './likely-mistakes.js';
 import { assumeServed } from './missing-resources.js';
+import { reportProgress } from './progress/progress.js';
 import { shadowedGuards } from './shadowed-guards.js';
 import { statusProblems } from './status-problems.js';
 import { stepOrderWarnings } from './step-order-warnings.js';
@@ -86,14 +87,20 @@ export function findProblems(
   state: FilesState,
   loaded: Options,
   config: string | undefined,
+  translate = createSnapshotTranslator(),
 ): readonly FileProblem[] {
   // Routes and Ingresses are checked as far as that goes without their Gateway or class.
   const { cluster } = assumeServed(state.cluster, loaded);
   const { controllerName } = loaded.kubernetes;
-  const { statuses, events, configuration } = translateSnapshot(
-    servingControllers(assumingFilters(loaded, state, config), [NGINX_CONTROLLER]),
+  const hasNginxClass = [...cluster.IngressClass.values()].some(
+    ({ spec }) => spec.controller === NGINX_CONTROLLER,
+  );
+  reportProgress('translating');
+  const { statuses, events, configuration } = translate(
+    servingControllers(assumingFilters(loaded, state, config), hasNginxClass ? [NGINX_CONTROLLER] : []),
     withDefaultAge(cluster, NEWEST),
   );
+  reportProgress('checking');
   return sortProblems([
     ...state.problems,
     ...authenticatorWarnings(loaded, config),
