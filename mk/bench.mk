@@ -10,6 +10,10 @@ bench: build ## compare speed with peers; SCENARIOS=… ROUNDS=n CONTENDERS=… 
 bench-sweep: build ## CPU time of every feature beside a peer, in ten minutes; SCENARIOS=… MESSAGES=small CANDIDATE=DIST
 	@set -f; $(RUN_TYPESCRIPT) hack/bench/sweep/main.ts $(SCENARIOS)
 
+.PHONY: bench-warm-up
+bench-warm-up: build ## readiness, memory and p99 after each length of the warm-up; LIMITS="1s 2s" ROUNDS=n BASELINE=DIST
+	@$(RUN_TYPESCRIPT) hack/bench/warm-up.ts $(LIMITS)
+
 .PHONY: bench-dashboard
 bench-dashboard: build ## the work of Prometheus for a whole dashboard, with and without the cache
 	@npx --no-install tsx hack/bench/dashboard.ts

@@ -31,6 +31,11 @@ export function residentBytes(pid: number): number {
   return bytesOfFamily(pid, 'status', /VmRSS:\s+(\d+)/);
 }
 
+/** Resident memory without the pages of files, which other processes of the same program share. */
+export function anonymousBytes(pid: number): number {
+  return bytesOfFamily(pid, 'status', /RssAnon:\s+(\d+)/);
+}
+
 /** The proportional set size (PSS) of a process and its children: a shared page is divided among its users. */
 export function proportionalBytes(pid: number): number {
   return bytesOfFamily(pid, 'smaps_rollup', /^Pss:\s+(\d+)/m);

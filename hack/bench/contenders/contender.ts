@@ -34,6 +34,8 @@ export interface Setup {
   readonly tier?: 'filesystem' | 'redis' | undefined;
   /** `/script/`, or `/njs/` and `/lua/` at nginx, run a script that reads a request header and sets another. */
   readonly hasScripts?: boolean | undefined;
+  /** Replaces the default of the product's `engine.warm_up`, where that is on. */
+  readonly warmUp?: string | undefined;
   /** How long it keeps serving after `shutDown`. */
   readonly shutdownDelayMs?: number;
 }

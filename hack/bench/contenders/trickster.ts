@@ -89,7 +89,7 @@ async function start(name: 'trickster' | 'baseline', build: string, setup: Setup
     command: gatewayCommand(words, { dist: build, node: [process.execPath, ...profiling()] }),
     port: http,
     // The Makefile turns the warm-up off.
-    environment: warmsUp ? { TRICKSTER_WARM_UP: undefined } : {},
+    environment: warmsUp ? { TRICKSTER_WARM_UP: setup.warmUp } : {},
     deadlineMs: START_DEADLINE_MS,
   });
   if (setup.traffic !== 'streams') await child.listens(https, START_DEADLINE_MS);

@@ -6,8 +6,9 @@ import { type Fact, lanes, type Scenario } from '../scenario.js';
 
 const HOSTS = 200;
 const CLIENTS = 400;
-const COLD_SECONDS = 2;
+export const COLD_SECONDS = 2;
 const RATE = Number(process.env['RATE'] ?? 2000);
+export const PRODUCTION_LOAD = { hosts: HOSTS, clients: CLIENTS, rate: RATE };
 
 interface Run {
   readonly browsers: Browsers;
@@ -33,7 +34,7 @@ async function load(contender: Contender, seconds: number): Promise<LoadResult> 
 
 async function measureColdStart(contender: Contender): Promise<void> {
   const readyMs = performance.now() - contender.process.startedAtMs;
-  const browsers = await startBrowsers(contender, { hosts: HOSTS, clients: CLIENTS, rate: RATE });
+  const browsers = await startBrowsers(contender, PRODUCTION_LOAD);
   runs.set(contender.name, { browsers, readyMs, results: [] });
   await load(contender, COLD_SECONDS);
 }

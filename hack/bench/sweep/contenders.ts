@@ -49,10 +49,11 @@ export async function startGateway(
   const configuration = path.join(directory, 'trickster.yaml');
   writeFileSync(configuration, stringify(settingsOf(scenarios, site, ports)));
   const node = [process.execPath, ...TRACE_FLAGS, ...profiling()] as const;
+  // An older build rejects the scenarios that it does not support, and serves the others.
   const child = await PinnedProcess.start({
     name,
     core: PROXY_CORE,
-    command: gatewayCommand(['run', '--config', configuration, '--source', source], {
+    command: gatewayCommand(['run', '--config', configuration, '--source', source, '--allow-invalid-files'], {
       dist: candidateBuild(),
       node,
     }),

@@ -1,6 +1,6 @@
 import { exhaustMap, filter, interval, Observable, type SchedulerLike, type Subscription } from 'rxjs';
 
-import { loadKoffi } from '../../engine/transport/load-koffi.js';
+import { mallocTrim } from './malloc-trim.js';
 
 const CHECK_INTERVAL_MS = 10_000;
 const WORTHWHILE_BYTES = 4e6;
@@ -11,11 +11,13 @@ export interface Allocator {
   readonly trim: (done: () => void) => void;
 }
 
+const GLIBC: Allocator = { residentBytes: () => process.memoryUsage.rss(), trim: mallocTrim };
+
 /**
  * glibc retains freed memory between live allocations, for example from V8's compilers, messages between
  * threads and the buffers of a burst. Whenever the process has grown, this returns that memory to the system.
  */
-export function trimAllocator(allocator = glibc(), scheduler?: SchedulerLike): Subscription {
+export function trimAllocator(allocator = GLIBC, scheduler?: SchedulerLike): Subscription {
   let leastBytes = 0;
   const hasGrown = (): boolean => {
     const bytes = allocator.residentBytes();
@@ -34,16 +36,4 @@ export function trimAllocator(allocator = glibc(), scheduler?: SchedulerLike): S
       exhaustMap(() => trim$),
     )
     .subscribe({ error: () => undefined }); // another C library, or none that can be called
-}
-
-function glibc(): Allocator {
-  let trim: { async(pad: number, done: () => void): void } | undefined;
-  return {
-    residentBytes: () => process.memoryUsage.rss(),
-    trim: (done) => {
-      trim ??= loadKoffi().load(null).func('int malloc_trim(size_t)');
-      // Runs in the thread pool, because it takes a few ms.
-      trim.async(0, done);
-    },
-  };
 }

@@ -44,6 +44,7 @@ import { WARM_UP } from '../warm-up/sample-site.js';
 import { warmUp } from '../warm-up/warm-up.js';
 import { askMainThread } from '../external-names/grant-messages.js';
 import { hostDialer } from '../../engine/transport/host-dialer.js';
+import { shareLookups } from './share-lookups.js';
 
 /** With this many clients, real traffic warms the worker up, and needs the CPU. */
 const BUSY_CONNECTIONS = 8;
@@ -67,6 +68,7 @@ const overload = maxQueueDelayMs > 0 ? transport.overload : undefined;
 if (overload) overload.limitMs = maxQueueDelayMs;
 const bus = new BusNode();
 hostDialer.grants.findUngranted = askMainThread(bus);
+shareLookups(bus);
 const cgroup = cgroupDirectory();
 const init: DataPlaneInit = {
   controls: CONTROL_REGISTRY,

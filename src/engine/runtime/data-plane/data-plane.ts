@@ -29,7 +29,6 @@ import { RequestTracing } from '../../observability/tracing/request-tracing.js';
 import { BufferPool } from '../../transport/buffer-pool.js';
 import { GEO_CONTENTS, TICKET_KEYS, UNHEALTHY_ADDRESSES } from './topics.js';
 import { hostDialer } from '../../transport/host-dialer.js';
-import { type MessageBus, Topic } from '../../base/threads/message-bus.js';
 import { GuardedTransport } from '../../transport/guarded-transport.js';
 import { HandshakeGate } from '../../transport/tls/handshake-gate.js';
 import { SecureContexts } from '../../transport/tls/secure-contexts.js';
@@ -97,7 +96,7 @@ export class DataPlane {
       contexts.setTicketKeys(Buffer.from(keys, 'hex'));
     });
     bus.subscribe(GEO_CONTENTS, useGeoContents);
-    shareLookups(bus);
+    bus.subscribe(UNHEALTHY_ADDRESSES, hostDialer.avoid.bind(hostDialer));
     const shared = {
       wheel: this.#wheel,
       buffers: new BufferPool(),
@@ -392,17 +391,5 @@ function connectionCounts(
     handshakeFailed: (listener: string) => {
       counters.countConnection(observer.rowOf(listener), 'handshakesFailed', 1);
     },
-  };
-}
-
-const LOOKUPS = new Topic<{ readonly name: string; readonly addresses: readonly string[] }>('DNS lookups');
-
-/** A worker that gets its first request for a name while DNS fails uses the addresses that another has found. */
-function shareLookups(bus: MessageBus): void {
-  const { resolver } = hostDialer;
-  bus.subscribe(LOOKUPS, ({ name, addresses }) => resolver.learn(name, { addresses }));
-  bus.subscribe(UNHEALTHY_ADDRESSES, hostDialer.avoid.bind(hostDialer));
-  resolver.onLookup = (name, addresses) => {
-    bus.publish(LOOKUPS, { name, addresses });
   };
 }
