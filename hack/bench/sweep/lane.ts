@@ -6,14 +6,19 @@ import type { Contender } from './contenders.js';
 import { type Headers, hostOf, KB, type Scenario } from './scenario.js';
 import type { Site } from './site.js';
 import type { CreateLoad, Load, LoadSpecification, Run } from './traffic.js';
-import { compileMsIn } from './v8-trace.js';
+import { isCompiling } from './v8-trace.js';
 
 const WARM_STEP_SECONDS = 0.25;
-/** A contender is warm after two steps in a row with less compiling than this. */
-const QUIET_MS = 10;
 const USUAL_REQUEST = { kind: 'page', protocol: 'http1', paths: 1000, headers: (): Headers => ({}) } as const;
 const USUAL_RESPONSE = { status: 200, contentEncoding: '', hasOwnBody: false };
 const DECODERS = { gzip: gunzipSync, br: brotliDecompressSync, zstd: zstdDecompressSync };
+
+export interface Effort {
+  readonly rounds: number;
+  readonly turnSeconds: number;
+  /** The longest warm-up. */
+  readonly warmSeconds: number;
+}
 
 export interface LaneOptions {
   readonly scenario: Scenario;
@@ -53,13 +58,22 @@ export class Lane {
     return requests;
   }
 
-  /** Runs until V8 has compiled the code of this load, but no longer than `seconds`. */
-  async warmUp(seconds: number): Promise<void> {
+  /** Checks that the feature is applied, and warms the contender up. */
+  async prepare({ turnSeconds, warmSeconds }: Effort): Promise<void> {
+    const { scenario, contender } = this.#options;
+    // The unusual requests of a check make V8 compile again, so they come first. A hit needs a filled cache.
+    if (!scenario.cache) await this.#checkFeature();
+    await (contender.metricsPort === undefined ? this.run(turnSeconds) : this.#warmUp(warmSeconds));
+    if (scenario.cache) await this.#checkFeature();
+  }
+
+  /** Runs until V8 has been quiet for two steps in a row, but no longer than `seconds`. */
+  async #warmUp(seconds: number): Promise<void> {
     let quietSteps = 0;
     for (let left = seconds; left > 0 && quietSteps < 2; left -= WARM_STEP_SECONDS) {
       const output = this.followOutput();
       await this.run(Math.min(left, WARM_STEP_SECONDS));
-      quietSteps = compileMsIn(await output()) < QUIET_MS ? quietSteps + 1 : 0;
+      quietSteps = isCompiling(await output()) ? 0 : quietSteps + 1;
     }
   }
 
@@ -71,7 +85,7 @@ export class Lane {
   }
 
   /** Correct responses alone do not show that a feature was applied. */
-  async checkFeature(): Promise<void> {
+  async #checkFeature(): Promise<void> {
     const { scenario, contender } = this.#options;
     const { headers: pattern, refusal } = scenario.expected ?? {};
     if (refusal)

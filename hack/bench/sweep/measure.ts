@@ -2,15 +2,8 @@ import { waitFor } from '../../../test/support/until.js';
 import { medianOf } from '../spread.js';
 import type { Contender } from './contenders.js';
 import { exactCpuMicros } from './cpu-clock.js';
-import { Lane, type LaneOptions } from './lane.js';
-import { collectionsIn } from './v8-trace.js';
-
-export interface Effort {
-  readonly rounds: number;
-  readonly turnSeconds: number;
-  /** The longest warm-up. */
-  readonly warmSeconds: number;
-}
+import { type Effort, Lane, type LaneOptions } from './lane.js';
+import { collectionsIn, isCompiling } from './v8-trace.js';
 
 /** One scenario with one size of message. All figures are for one request. */
 export interface Measurement {
@@ -29,16 +22,12 @@ export async function measure(own: LaneOptions, other: LaneOptions, effort: Effo
   const gateway = await Lane.open(own);
   const peer = await Lane.open(other);
   try {
-    await gateway.warmUp(effort.warmSeconds);
-    await (other.contender.metricsPort === undefined
-      ? peer.run(effort.turnSeconds)
-      : peer.warmUp(effort.warmSeconds));
-    await gateway.checkFeature();
-    await peer.checkFeature();
+    for (const lane of [gateway, peer]) await lane.prepare(effort);
     const output = gateway.followOutput();
-    const rounds: Round[] = [];
-    while (rounds.length < effort.rounds) rounds.push(await round(gateway, peer, effort.turnSeconds));
-    const { survivedBytes, promotedBytes, fullCollections } = collectionsIn(await output());
+    const rounds = await quietRounds(gateway, peer, effort);
+    const { survivedBytes, promotedBytes, fullCollections } = collectionsIn(
+      rounds.map((each) => each.output).join(''),
+    );
     await checkTelemetry(own, output);
     const requests = rounds.reduce((sum, each) => sum + each.requests, 0);
     return {
@@ -60,10 +49,30 @@ interface Round {
   readonly requests: number;
   readonly micros: number;
   readonly peerMicros: number;
+  /** What the gateway printed. */
+  readonly output: string;
+  readonly isCompiling: boolean;
+}
+
+/** A round in which V8 compiled says little about a warm process, so up to as many further rounds replace those. */
+async function quietRounds(
+  gateway: Lane,
+  peer: Lane,
+  { rounds, turnSeconds }: Effort,
+): Promise<readonly Round[]> {
+  const quiet: Round[] = [];
+  const compiling: Round[] = [];
+  while (quiet.length < rounds && quiet.length + compiling.length < 2 * rounds) {
+    const next = await round(gateway, peer, turnSeconds);
+    (next.isCompiling ? compiling : quiet).push(next);
+  }
+  return [...quiet, ...compiling.reverse()].slice(0, rounds);
 }
 
 /** CPU time counts for the whole round, because a contender flushes, exports and collects garbage after its turn. */
 async function round(gateway: Lane, peer: Lane, seconds: number): Promise<Round> {
+  const output = gateway.followOutput();
+  const peerOutput = peer.followOutput();
   const start = exactCpuMicros(gateway.pid);
   const peerStart = exactCpuMicros(peer.pid);
   const requests = await gateway.run(seconds);
@@ -72,6 +81,8 @@ async function round(gateway: Lane, peer: Lane, seconds: number): Promise<Round>
     requests,
     micros: (exactCpuMicros(gateway.pid) - start) / requests,
     peerMicros: (exactCpuMicros(peer.pid) - peerStart) / peerRequests,
+    output: await output(),
+    isCompiling: isCompiling(await output()) || isCompiling(await peerOutput()),
   };
 }
 

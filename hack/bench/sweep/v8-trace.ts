@@ -24,7 +24,9 @@ export function collectionsIn(output: string): Collections {
 
 const COMPILED = /completed compiling .* took [\d.]+, ([\d.]+), /g;
 
-/** The time that V8's optimizing compilers took. */
-export function compileMsIn(output: string): number {
-  return [...output.matchAll(COMPILED)].reduce((sum, [, ms]) => sum + Number(ms), 0);
+const QUIET_MS = 10;
+
+/** Whether V8's optimizing compilers took enough time to distort a turn. */
+export function isCompiling(output: string): boolean {
+  return [...output.matchAll(COMPILED)].reduce((sum, [, ms]) => sum + Number(ms), 0) >= QUIET_MS;
 }

@@ -4,7 +4,7 @@ import { objectsOf, settingsOf, sharedObjects } from '../../../hack/bench/sweep/
 import type { Scenario } from '../../../hack/bench/sweep/scenario.js';
 import { SCENARIOS } from '../../../hack/bench/sweep/scenarios/scenarios.js';
 import { createSite, type Site } from '../../../hack/bench/sweep/site.js';
-import { collectionsIn, compileMsIn } from '../../../hack/bench/sweep/v8-trace.js';
+import { collectionsIn, isCompiling } from '../../../hack/bench/sweep/v8-trace.js';
 import { translateSnapshot } from '../../../src/app/translation/translate-files.js';
 import { readFiles, STANDARD_INPUT } from '../../../src/control-plane/files/read-files.js';
 import { parseOptions } from '../../../src/options/parse-options.js';
@@ -55,6 +55,6 @@ describe('the sweep of benchmarks', () => {
       promotedBytes: 100,
       fullCollections: 1,
     });
-    expect(compileMsIn(output)).to.equal(36.5);
+    expect([output, output.replace('36.5', '3.65')].map(isCompiling)).to.deep.equal([true, false]);
   });
 });
