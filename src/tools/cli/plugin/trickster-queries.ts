@@ -86,7 +86,12 @@ export class TricksterQueries {
 
 /** kubectl reports its errors only as text. */
 function hintFor(error: unknown, namespace: string): string {
-  if (messageOf(error).includes('no matches for kind'))
+  // The second text appears while kubectl's discovery cache still has the kind.
+  if (
+    ['no matches for kind', 'could not find the requested resource'].some((text) =>
+      messageOf(error).includes(text),
+    )
+  )
     return '\nAsk an operator to apply the CRDs and roles of this release.';
   return messageOf(error).includes('cannot create resource')
     ? `\nYou need the role edit, admin or trickster-gateway-edit in namespace ${namespace}.`
