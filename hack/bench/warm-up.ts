@@ -59,7 +59,7 @@ async function trial({ start, warmUp }: Candidate, directory: string): Promise<F
       warmUp,
     });
   const idle = await startReplica();
-  await wait(IDLE_MS - (performance.now() - idle.process.startedAtMs));
+  await wait(Math.max(0, idle.process.startedAtMs + IDLE_MS - performance.now()));
   const first = await startReplica();
   const { pid, startedAtMs } = first.process;
   const readySeconds = (performance.now() - startedAtMs) / 1000;
