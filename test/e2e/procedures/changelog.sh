@@ -1,5 +1,5 @@
 # Installs the previous release by its own manual, and upgrades it with nothing but the steps of the changelog.
-. ../from-ingress-nginx.sh
+. ../migrations.sh
 
 EARLIER=$STATE/earlier
 PREVIOUS_MANUAL=$REPOSITORY/build/previous-release

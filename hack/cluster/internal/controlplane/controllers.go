@@ -17,6 +17,7 @@ import (
 	"k8s.io/controller-manager/pkg/informerfactory"
 	"k8s.io/klog/v2"
 	"k8s.io/kubernetes/pkg/controller/certificates/rootcacertpublisher"
+	"k8s.io/kubernetes/pkg/controller/clusterroleaggregation"
 	"k8s.io/kubernetes/pkg/controller/deployment"
 	"k8s.io/kubernetes/pkg/controller/endpointslice"
 	"k8s.io/kubernetes/pkg/controller/garbagecollector"
@@ -33,7 +34,7 @@ import (
 const garbageSync = 5 * time.Second
 
 // controllers are the parts of kube-controller-manager that workloads,
-// Services, namespaces and service accounts need, one by one: its own command
+// Services, namespaces, service accounts and roles need, one by one: its own command
 // would link three times as much.
 type controllers struct {
 	client kubernetes.Interface
@@ -71,6 +72,7 @@ func runControllers(ctx context.Context, s layout.State) error {
 	if err := c.addNamespaced(ctx, rootCA); err != nil {
 		return err
 	}
+	c.addRoleAggregation()
 	return c.run(ctx)
 }
 
@@ -118,6 +120,11 @@ func (c *controllers) addNamespaced(ctx context.Context, rootCA []byte) error {
 		func(ctx context.Context) { publisher.Run(ctx, 2) },
 	)
 	return nil
+}
+
+func (c *controllers) addRoleAggregation() {
+	roles := clusterroleaggregation.NewClusterRoleAggregation(c.typed.Rbac().V1().ClusterRoles(), c.client.RbacV1())
+	c.start = append(c.start, func(ctx context.Context) { roles.Run(ctx, 1) })
 }
 
 func (c *controllers) run(ctx context.Context) error {

@@ -1,13 +1,10 @@
 # Sourced by the steps.
 
-# add_user ROLE: a user with that built-in role in the case's namespace, and no other rights. The test cluster does not
-# aggregate ClusterRoles, so this binds those that Kubernetes would add.
+# add_user ROLE: a user with that built-in role in the case's namespace, and no other rights.
 add_user() {
-  local role config="$STATE/$1.kubeconfig"
+  local config="$STATE/$1.kubeconfig"
   k create serviceaccount "$1"
-  for role in $(kubectl get clusterroles -l "rbac.authorization.k8s.io/aggregate-to-$1=true" -o name | grep trickster); do
-    k create rolebinding "$1-${role#*/}" --clusterrole="${role#*/}" --serviceaccount="$NAMESPACE:$1"
-  done
+  k create rolebinding "$1" --clusterrole="$1" --serviceaccount="$NAMESPACE:$1"
   kubectl config view --raw --flatten >"$config"
   kubectl --kubeconfig "$config" config set-credentials "$1" --token="$(k create token "$1")"
   kubectl --kubeconfig "$config" config set-context --current --user="$1"
