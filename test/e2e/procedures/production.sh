@@ -31,11 +31,9 @@ onboard_team() {
   printed docs/guides/onboard-a-team.md '1. Prepare the cluster' yaml | kubectl apply -f -
   printed docs/guides/onboard-a-team.md '2. Create the namespace' yaml | kubectl apply -f -
   (
-    cp "$KUBECONFIG" "$STATE/developer.kubeconfig"
+    kubectl config view --raw --flatten |
+      sed 's/^  user:$/&\n    as: ann\n    as-groups: [blog-developers]/' >"$STATE/developer.kubeconfig"
     export KUBECONFIG=$STATE/developer.kubeconfig
-    user=$(kubectl config view --minify -o jsonpath='{.users[0].name}')
-    kubectl config set "users.$user.act-as" ann
-    kubectl config set "users.$user.act-as-groups" blog-developers
     [ "$(kubectl auth can-i list pods -n trickster-gateway)" = no ]
     eventually kubectl auth can-i create listenersets -n blog
     cd "$STATE"
