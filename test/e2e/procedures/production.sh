@@ -56,7 +56,7 @@ onboard_team() {
 }
 
 fails_in_tail() {
-  request 'http://any/?status=500' --host shop.example.com
-  request 'https://any/missing?status=404' --host blog.example.com --status 404
+  request 'http://any/?status=500' --host shop.example.com --at leader
+  request 'https://any/missing?status=404' --host blog.example.com --at every --status 404
   grep /missing "$STATE/tail"
 }
