@@ -137,6 +137,8 @@ guides/filters.md:
 guides/jwt.md:
   have never been fetched: []
 guides/kubectl-plugin.md:
+  They are never verified:
+    - does not reveal whether a password is right
   The tail never shows:
     - masks every form of a parameter value
     - 'invariant 9: no secret appears'

@@ -23,6 +23,7 @@ import { geoipStep } from './geoip/step.js';
 import { headerAclStep } from './header-acl/step.js';
 import { closureOf } from './ip-acl/config.js';
 import { ipAclStep } from './ip-acl/step.js';
+import { decidesByAddress } from './nginx/decides-by-address.js';
 import {
   rewriteTargetStep,
   serverSnippetStep,
@@ -75,7 +76,7 @@ const CONTROLS: { readonly [T in AccessControl['type']]: Compile<PlainControl<Ac
   }),
   'snippet-backend': asInWorkers(snippetBackendStep),
   'snippet-proxy-headers': asInWorkers(snippetProxyHeadersStep),
-  snippets: asInWorkers(snippetsStep),
+  snippets: dryRunSnippets,
   'underscore-headers': asInWorkers(underscoreHeadersStep),
   waf: (control) => (control.mode === 'detect' ? INERT : unchecked('web application firewall')),
 };
@@ -87,7 +88,26 @@ export const DRY_RUN_CONTROLS: DryRunControls = (control, services) =>
 function asInWorkers<C extends AccessControl>(step: ControlStep<C>): Compile<PlainControl<C>> {
   const none = new SharedArrayBuffer(0);
   // Until a backend is called, these controls use no other service, and no shared memory.
-  return (control, services) => step.compile(control, services as ControlServices, none, none);
+  return (control, services) =>
+    step.compile(control, services as DryRunServices & ControlServices, none, none);
+}
+
+/** Without the client's address, snippets run with a placeholder. */
+function dryRunSnippets(
+  control: PlainControl<AccessControlTypes['snippets']>,
+  services: DryRunServices,
+): CompiledControl {
+  const compiled = asInWorkers(snippetsStep)(control, services);
+  const { program } = control;
+  const servers = program.servers.map(({ shared }) => services.configOf(shared ?? ''));
+  if (!decidesByAddress([program, servers])) return compiled;
+  return {
+    admit: (exchange) => {
+      if (!isClientKnown(exchange))
+        assumePassed(exchange, 'address check of a snippet (needs the client IP)');
+      return compiled.admit(exchange);
+    },
+  };
 }
 
 function unchecked(title: string): CompiledControl {

@@ -13,15 +13,35 @@ interface ExplainTerms {
   readonly describeReason: (word: string) => string;
 }
 
+/** Whether the gateway refuses a query whose parameters are in its URL, because of a limit of the policy. */
+export function exceedsQueryLimit(policy: CachePolicy, head: RequestHead, requestedAtMs: number): boolean {
+  return readUrlQuery(policy, head, requestedAtMs)?.problem !== undefined;
+}
+
 /**
  * Explains to operators how a policy handles a query whose parameters are in its URL. Undefined if the
  * request is not a query.
  */
 export function explainQuery(
   policy: CachePolicy,
-  { method, path, queryStart, fields }: RequestHead,
+  head: RequestHead,
   { requestedAtMs, describeReason }: ExplainTerms,
 ): string | undefined {
+  const query = readUrlQuery(policy, head, requestedAtMs);
+  if (!query) return undefined;
+  const { reading, problem } = query;
+  if (problem !== undefined) return `refused: ${problem}`;
+  const reason = reasonToPass(reading, policy, requestedAtMs);
+  if (reason !== undefined) return `not cached: ${describeReason(reason)}`;
+  if (reading.type === 'object') return 'cached as a whole response';
+  return 'cached incrementally: only missing points are fetched';
+}
+
+function readUrlQuery(
+  policy: CachePolicy,
+  { method, path, queryStart, fields }: RequestHead,
+  requestedAtMs: number,
+): { readonly reading: Reading; readonly problem: string | undefined } | undefined {
   const provider = policy.provider && PROVIDERS.get(policy.provider);
   const address = path.slice(0, queryStart);
   if (!provider?.concerns(method, address)) return undefined;
@@ -35,12 +55,7 @@ export function explainQuery(
     requestedAtMs,
   };
   const reading = readQuery(provider, request);
-  const problem = exceededLimit(policy, reading, () => measureQuery(provider, request));
-  if (problem !== undefined) return `refused: ${problem}`;
-  const reason = reasonToPass(reading, policy, requestedAtMs);
-  if (reason !== undefined) return `not cached: ${describeReason(reason)}`;
-  if (reading.type === 'object') return 'cached as a whole response';
-  return 'cached incrementally: only missing points are fetched';
+  return { reading, problem: exceededLimit(policy, reading, () => measureQuery(provider, request)) };
 }
 
 function reasonToPass(reading: Reading, policy: CachePolicy, requestedAtMs: number): string | undefined {

@@ -7,7 +7,7 @@ import { isPurgeMethod } from '../../engine/cache/admin/purge-responder.js';
 import type { RequestHead } from '../../engine/pipeline/exchange/message/heads.js';
 import type { DryRunControls } from '../../engine/runtime/dry-run/dry-run-slots.js';
 import { DryRun, type DryRunResult, type ReachedRule } from '../../engine/runtime/dry-run/dry-run.js';
-import { explainQuery } from '../../engine/time-series/explain-query.js';
+import { exceedsQueryLimit, explainQuery } from '../../engine/time-series/explain-query.js';
 import { CAUSES, statusOfCause } from '../../shared/causes/causes.js';
 import type { RequestFault } from '../../shared/causes/message-causes.js';
 import type { CachePolicy } from '../../shared/ir/cache-policy.js';
@@ -96,7 +96,18 @@ function answerOn(engine: DryRun, subject: Subject): Answer | RequestFault {
   if (typeof first === 'string') return first;
   const others = first.hasBackend ? (first.reached?.rule.backends.slice(1) ?? []) : [];
   const runs = others.map((_, index) => runWith(index + 1)).filter((run) => typeof run !== 'string');
-  return answerOf([first, ...runs], subject);
+  const limited = runs.map((run, index) => withQueryLimit(run, index + 1, subject));
+  return answerOf([withQueryLimit(first, 0, subject), ...limited], subject);
+}
+
+/** The time-series cache, which a dry run does not reach, refuses a query beyond a limit of its policy. */
+function withQueryLimit(run: DryRunResult, backendIndex: number, { configuration }: Subject): DryRunResult {
+  const rule = run.reached?.rule;
+  if (!rule || !run.hasBackend || run.response) return run;
+  const key = rule.backends[backendIndex]?.policy ?? rule.policy;
+  const policy = configuration.policies.find((one) => one.key === key);
+  if (policy?.handler !== 'proxycache' || !exceedsQueryLimit(policy, run.request, Date.now())) return run;
+  return { ...run, response: { status: statusOfCause('query-limit'), cause: 'query-limit' } };
 }
 
 /** RFC 6066 section 3: an address is no server name. */

@@ -43,6 +43,9 @@ const SITES: Record<string, { policy?: object; whole?: object; admin?: object; a
   headers: { policy: { denyHeaders: [{ name: 'X-Env', patterns: ['canary'] }] } },
   closed: { policy: { authentication: { basic: { usersFrom: { name: 'missing' } } } } },
   direct: { policy: { nginx: { locationSnippet: 'return 418;' } } },
+  sticky: { api: { backendRefs: [to('blue'), to('green')], sessionPersistence: { type: 'Cookie' } } },
+  condition: { policy: { nginx: { locationSnippet: `if ($remote_addr != "${DIRECT}") { return 403; }` } } },
+  series: {},
   limit: { whole: { requestBody: { maxSize: '8' } } },
   snippet: { whole: { nginx: { serverSnippets: [{ snippet: SNIPPET }] } } },
   cors: { api: { filters: [CORS] }, admin: { filters: [CORS] }, policy: OFFICE_ONLY },
@@ -65,6 +68,8 @@ const PATHS =
 const HEADERS: Record<string, string>[] = [
   { 'x-env': 'canary' },
   { 'x-env': 'beta' },
+  { te: 'gzip' },
+  { connection: 'X-Env' },
   { origin: 'https://a.example', 'access-control-request-method': 'PUT' },
   { 'x-forwarded-for': OFFICE },
   { 'x-forwarded-proto': 'https' },
@@ -98,6 +103,11 @@ function outcomesOf({ response, rule, backends }: ExplainedResponse): unknown[] 
   );
 }
 
+/** An unchecked step may refuse the request. A snippet that lacks the client's address may also admit it. */
+function isUndecided({ unchecked }: ExplainedResponse, isServed: boolean): boolean {
+  return unchecked?.some((step) => !isServed || step.startsWith('address check')) ?? false;
+}
+
 describe('explain, for generated requests', function () {
   this.timeout(600_000);
   const fixture = new AccessFixture();
@@ -127,6 +137,12 @@ describe('explain, for generated requests', function () {
       if (policy) fixture.traffic(`${name}/admin`, policy);
       if (whole) fixture.traffic(name, whole);
     }
+    fixture.object(
+      k8s.cachePolicy('shop/series', 'series', {
+        provider: 'prometheus',
+        timeSeries: { maxQueryRange: '1h' },
+      }),
+    );
     fixture.listenerSet('filtered', { requests: [AUTHORIZE] });
     ingresses.object(k8s.ingressClass());
     for (const [name, annotations] of Object.entries(INGRESSES)) {
@@ -193,7 +209,7 @@ describe('explain, for generated requests', function () {
       expect(problem, context).to.include(`responds with ${served.status}`);
       return 'invalid';
     }
-    if (answer.unchecked && backend === undefined) return 'unchecked';
+    if (isUndecided(answer, backend !== undefined)) return 'unchecked';
     expect(outcomesOf(answer), context).to.include(
       backend ? `Service/shop/${String(backend)}/80` : served.status,
     );
@@ -238,6 +254,21 @@ describe('explain, for generated requests', function () {
       ),
     );
     expect(right).to.equal(wrong).and.include('basic authentication').and.not.include('responds with');
+  });
+
+  it('gives the refusal of a query that exceeds a limit as the result', async () => {
+    const path = '/api/v1/query_range?query=up&start=0&end=90000&step=60';
+    expect((await sendRequest(fixture.httpPort, { host: 'series.test', path })).status).to.equal(400);
+    expect(await explain([urlOf('series', path)])).to.include('responds with 400');
+  });
+
+  it("says that a session, or the client's address in a snippet, can change the result", async () => {
+    expect(await explain([urlOf('sticky', '/api')])).to.include('session persistence');
+    expect(await explain([urlOf('condition', '/admin')])).to.include('address check of a snippet');
+    expect(await explain([urlOf('condition', '/admin')], { client: DIRECT })).not.to.match(
+      /address check|responds with/,
+    );
+    expect(await explain([urlOf('direct', '/admin')])).not.to.include('address check');
   });
 
   it('tells rules apart that differ only in a hidden header value', async () => {

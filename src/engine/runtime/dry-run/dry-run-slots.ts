@@ -10,7 +10,10 @@ import type { PipelineExchange } from '../../pipeline/exchange/exchange.js';
 import { CONTINUE, RESPONDED, type StepOutcome } from '../../pipeline/exchange/steps/step-outcome.js';
 import { DryRunExchange } from './dry-run-exchange.js';
 
-export type DryRunServices = Pick<EngineServices, 'upstream' | 'control' | 'onDenials'>;
+export interface DryRunServices extends Pick<EngineServices, 'upstream' | 'control' | 'onDenials'> {
+  /** The configuration of another control. */
+  readonly configOf: (key: string) => AccessControl | undefined;
+}
 
 /** Compiles a control so that it performs no I/O and changes no shared state. The engine imports no control, so `app` supplies this. */
 export type DryRunControls = (control: PlainControl, services: DryRunServices) => CompiledControl;
@@ -26,6 +29,7 @@ export function dryRunSlots(
     upstream,
     control: (key) => slotOf(key).control,
     onDenials: () => undefined,
+    configOf: (key) => controls.get(key),
   };
   const slotOf = (key: string): ControlSlot => {
     const control = controls.get(key);

@@ -216,10 +216,11 @@ function neverCalled(): never {
 /** Weights, sessions and failover choose among the backends of a rule. The caller tries each instead. */
 function withChosenBackend(entry: RuleEntry): RuleEntry {
   const { entries } = entry.backends;
-  const next: RuleEntry['backends']['next'] = (subject) =>
-    subject instanceof DryRunExchange && entries.some(({ weight }) => weight > 0)
-      ? entries[subject.backendIndex]
-      : undefined;
+  const next: RuleEntry['backends']['next'] = (subject) => {
+    if (!(subject instanceof DryRunExchange)) return undefined;
+    if (entry.affinity && entries.length > 1) subject.assumePassed('session persistence');
+    return entries.some(({ weight }) => weight > 0) ? entries[subject.backendIndex] : undefined;
+  };
   return { ...entry, affinity: undefined, failover: undefined, backends: { entries, next } };
 }
 
@@ -230,7 +231,14 @@ function headOf(
 ): RequestHead | RequestFault {
   const scheme = secure ? 'https' : 'http';
   const pseudo = [':method', method, ':scheme', scheme, ':authority', authority, ':path', target];
-  const ordinary = headers.filter(([name]) => !isConnectionSpecific(name));
+  // RFC 9110 section 7.6.1: HTTP/1.1 drops these headers, whereas the rules of HTTP/2 would refuse the request.
+  const hopByHop = headers.flatMap(([name, value]) =>
+    name === 'connection' ? value.toLowerCase().split(/\s*,\s*/) : [],
+  );
+  const ordinary = headers.filter(
+    ([name, value]) =>
+      !isConnectionSpecific(name) && !hopByHop.includes(name) && (name !== 'te' || value === 'trailers'),
+  );
   const template = readRequest([...pseudo, ...ordinary.flat()], trusted);
   if (typeof template === 'string') return template;
   return new PlainRequestHead({
