@@ -31,6 +31,7 @@ export class Exporter<Item extends Pick<Span, 'attributes'>> {
   readonly #signal: Signal<Item>;
   readonly #options: TracerOptions;
   readonly #context: ExporterContext;
+  readonly #hasTagChanges: boolean;
   readonly #queue: Item[] = [];
   #queuedLength = 0;
   readonly #closing = new AbortController();
@@ -42,6 +43,7 @@ export class Exporter<Item extends Pick<Span, 'attributes'>> {
     this.#signal = signal;
     this.#options = options;
     this.#context = context;
+    this.#hasTagChanges = Object.keys(options.tags).length + options.omittedTags.length > 0;
   }
 
   add(items: readonly Item[]): void {
@@ -79,9 +81,13 @@ export class Exporter<Item extends Pick<Span, 'attributes'>> {
 
   #tag(item: Item): Item {
     const { tags, omittedTags } = this.#options;
+    if (!this.#hasTagChanges && !Object.values(item.attributes).some(isTooLong)) return item;
     const kept = Object.entries({ ...item.attributes, ...tags })
       .filter(([name]) => !omittedTags.includes(name))
-      .map(([name, value]) => [name, typeof value === 'string' ? truncate(value) : value] as const);
+      .map(
+        ([name, value]) =>
+          [name, typeof value === 'string' && isTooLong(value) ? truncate(value) : value] as const,
+      );
     return { ...item, attributes: Object.fromEntries(kept) };
   }
 
@@ -152,9 +158,11 @@ function resourceOf(service: string, version: string): Span['attributes'] {
   };
 }
 
+function isTooLong(value: unknown): boolean {
+  return typeof value === 'string' && value.length > MAX_ATTRIBUTE_LENGTH;
+}
+
 /** Makes a copy: a slice would keep the whole string in memory. */
 function truncate(text: string): string {
-  return text.length <= MAX_ATTRIBUTE_LENGTH
-    ? text
-    : Buffer.from(text.slice(0, MAX_ATTRIBUTE_LENGTH)).toString();
+  return Buffer.from(text.slice(0, MAX_ATTRIBUTE_LENGTH)).toString();
 }

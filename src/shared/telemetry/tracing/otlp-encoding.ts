@@ -61,11 +61,14 @@ const EXPORT_REQUEST = new ProtoMessage<object>(
 type EncodeId = (hex: string) => string | Buffer;
 
 export function toOtlpJson(spans: readonly Span[], resource: Span['attributes']): string {
-  return JSON.stringify(toRequest(spans, resource, (hex) => hex));
+  // One span is converted at a time, because the objects of a whole batch would survive young collections.
+  const converted = spans.map((span) => ({ toJSON: () => toSpan(span, (hex) => hex) }));
+  return JSON.stringify(toRequest(converted, resource));
 }
 
 export function toOtlpProtobuf(spans: readonly Span[], resource: Span['attributes']): Buffer {
-  return EXPORT_REQUEST.encode(toRequest(spans, resource, (hex) => Buffer.from(hex, 'hex')));
+  const converted = spans.map((span) => toSpan(span, (hex) => Buffer.from(hex, 'hex')));
+  return EXPORT_REQUEST.encode(toRequest(converted, resource));
 }
 
 export function toOtlpLogsJson(records: readonly LogRecord[], resource: Span['attributes']): string {
@@ -97,26 +100,25 @@ function toLogsRequest(
   };
 }
 
-function toRequest(spans: readonly Span[], resource: Span['attributes'], encodeId: EncodeId): object {
+function toRequest(spans: readonly object[], resource: Span['attributes']): object {
   return {
     resourceSpans: [
       {
         resource: { attributes: toAttributes(resource) },
-        scopeSpans: [{ scope: SCOPE, spans: spans.map((span) => toSpan(span, encodeId)) }],
+        scopeSpans: [{ scope: SCOPE, spans }],
       },
     ],
   };
 }
 
-function toSpan(
-  { traceId, spanId, parentId, traceState, name, kind, failure, ...span }: Span,
-  encodeId: EncodeId,
-): object {
+/** Both encodings omit a field that is undefined. */
+function toSpan(span: Span, encodeId: EncodeId): object {
+  const { traceId, spanId, parentId, traceState, name, kind, failure } = span;
   return {
     traceId: encodeId(traceId),
     spanId: encodeId(spanId),
-    ...(parentId !== undefined && { parentSpanId: encodeId(parentId) }),
-    ...(traceState !== undefined && { traceState }),
+    parentSpanId: parentId === undefined ? undefined : encodeId(parentId),
+    traceState,
     name,
     kind: KINDS[kind],
     startTimeUnixNano: toNanoseconds(span.startMs),
