@@ -6,7 +6,7 @@ import type {
 } from '../../engine/pipeline/access/compiled-control.js';
 import { CONTINUE, type StepOutcome } from '../../engine/pipeline/exchange/steps/step-outcome.js';
 import type { MirrorExchange } from '../../engine/pipeline/exchange/exchange.js';
-import type { Fields } from '../../engine/pipeline/exchange/message/fields.js';
+import type { FieldList, Fields } from '../../engine/pipeline/exchange/message/fields.js';
 import type { RequestMirrors } from './config.js';
 
 /**
@@ -50,7 +50,8 @@ export class RequestMirrorStep implements CompiledControl {
   }
 }
 
-function keepOnly(fields: Fields, shared: Fields): void {
+function keepOnly(fields: Fields, shared: FieldList): void {
+  if (startsWith(shared.toFlat(), fields)) return;
   const lines = new Set<string>();
   shared.forEach((name, value) => void lines.add(`${name}:${value}`));
   const changed = new Set<string>();
@@ -62,6 +63,17 @@ function keepOnly(fields: Fields, shared: Fields): void {
     fields.remove(name);
     for (const value of kept) fields.add(name, value);
   }
+}
+
+/** Whether the headers are the first of these alternating names and values, as they are unless the rule changes one. */
+function startsWith(flat: readonly string[], fields: Fields): boolean {
+  let at = 0;
+  let isSame = true;
+  fields.forEach((name, value) => {
+    isSame &&= flat[at] === name && flat[at + 1] === value;
+    at += 2;
+  });
+  return isSame;
 }
 
 export const mirrorStep: ControlStep<RequestMirrors> = {

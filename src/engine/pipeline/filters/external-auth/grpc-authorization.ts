@@ -112,6 +112,8 @@ function sanitize(exchange: AuthExchange, fields: Fields): void {
     !context.trusted && FROM_TRUSTED_PEERS.test(canonicalName(name)) && received.getAll(name).includes(value);
   const forged: string[] = [];
   fields.forEach((name, value) => {
+    // Names are in lower case, so every spelling of these headers starts with `x`.
+    if (!name.startsWith('x')) return;
     if (SET_BY_ENVOY.test(canonicalName(name)) || isUntrusted(name, value)) forged.push(name);
   });
   for (const name of forged) fields.remove(name);
