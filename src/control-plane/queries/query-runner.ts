@@ -1,6 +1,7 @@
 /**
  * Runs TricksterQueries. One loop does all the work, one step at a time, and the namespaces take turns. A step writes one
  * response or deletes one object, and the pauses after it limit what a namespace can cost the API server and this thread.
+ * Only a cache report, which waits for the workers, runs beside the loop.
  */
 import type { Observable } from 'rxjs';
 
@@ -39,7 +40,7 @@ interface Run {
   /** Counted from when this replica first saw the query, so that the API server's clock does not matter. */
   readonly expiresAtMs: number;
   readonly ended: AbortController;
-  /** Set by the first step. */
+  /** Set when the responder has started. */
   session?: { readonly next: NextResponse; readonly peers: readonly string[] | undefined };
   /** Kept until it is written. */
   unwritten?: QueryResponse | undefined;
@@ -49,9 +50,11 @@ interface Lane {
   /** By key, oldest first. */
   readonly runs: Map<string, Run>;
   pausedUntilMs: number;
+  /** When its next cache report may start. */
+  surveysAtMs: number;
 }
 
-/** Resolves with the number of bytes that it has written. */
+/** Resolves with the number of bytes that the API server had to store. */
 type Step = () => Promise<number>;
 
 /** Further queries of a namespace wait for one of these to be deleted. */
@@ -75,6 +78,8 @@ export class QueryRunner {
   #known: Queries = this.#latest;
   /** How long the responder took in the current step. */
   #workMs = 0;
+  /** The workers produce one cache report at a time. */
+  #isSurveying = false;
   #wake: () => void = () => undefined;
 
   constructor(options: QueryRunnerOptions) {
@@ -119,15 +124,19 @@ export class QueryRunner {
       if (before && query && before.metadata.uid === query.metadata.uid) continue;
       if (before) this.#forget(before);
       if (!query) continue;
-      const lane = this.#lanes.get(query.metadata.namespace) ?? { runs: new Map(), pausedUntilMs: 0 };
+      const lane = this.#lanes.get(query.metadata.namespace) ?? {
+        runs: new Map(),
+        pausedUntilMs: 0,
+        surveysAtMs: 0,
+      };
       const expiresAtMs = nowMs + query.spec.ttlSeconds * 1000;
       lane.runs.set(key, { query, expiresAtMs, ended: new AbortController() });
       this.#lanes.set(query.metadata.namespace, lane);
     }
     this.#known = this.#latest;
     // An empty lane stays for the rest of its pause, or deleting a query would end the pause.
-    for (const [namespace, { runs, pausedUntilMs }] of this.#lanes)
-      if (runs.size === 0 && pausedUntilMs <= nowMs) this.#lanes.delete(namespace);
+    for (const [namespace, { runs, pausedUntilMs, surveysAtMs }] of this.#lanes)
+      if (runs.size === 0 && Math.max(pausedUntilMs, surveysAtMs) <= nowMs) this.#lanes.delete(namespace);
   }
 
   #forget(query: TricksterQuery): void {
@@ -157,29 +166,33 @@ export class QueryRunner {
     }
   }
 
-  #nextStep({ runs }: Lane): Step | undefined {
+  #nextStep(lane: Lane): Step | undefined {
     let position = 0;
-    for (const run of runs.values()) {
-      const step = this.#stepOf(run);
+    for (const run of lane.runs.values()) {
+      const step = this.#stepOf(run, lane);
       if (step || ++position === MAX_QUERIES) return step;
     }
     return undefined;
   }
 
-  #stepOf(run: Run): Step | undefined {
+  #stepOf(run: Run, lane: Lane): Step | undefined {
     const { clock, isLeader, responder } = this.#options;
     if (clock.now() >= run.expiresAtMs) {
       run.ended.abort();
       return isLeader() ? () => this.#delete(run) : undefined;
     }
     if (run.ended.signal.aborted || !responder.isReady) return undefined;
-    if (!run.session) return () => this.#start(run);
+    if (!run.session) {
+      const waits =
+        run.query.spec.command === 'cache' && (this.#isSurveying || lane.surveysAtMs > clock.now());
+      return waits ? undefined : () => this.#start(run, lane);
+    }
     run.unwritten ??= run.session.next(maxBodyBytes(run.session.peers?.length));
     return run.unwritten && (() => this.#write(run));
   }
 
-  async #start(run: Run): Promise<number> {
-    const { responder, replica, clock } = this.#options;
+  async #start(run: Run, lane: Lane): Promise<number> {
+    const { replica } = this.#options;
     const { query, ended } = run;
     // Each replica has a cache of its own, so advice is not added up.
     const { pod = query.spec.command === 'advise' ? this.#ifLeader() : undefined } = query.spec;
@@ -188,17 +201,34 @@ export class QueryRunner {
       return 0;
     }
     const peers = await this.#peers(pod);
+    if (query.spec.command === 'cache') {
+      void this.#survey(run, lane, peers);
+      return 0;
+    }
+    this.#workMs = await this.#openSession(run, peers);
+    run.unwritten = run.session?.next(maxBodyBytes(peers?.length));
+    return this.#write(run);
+  }
+
+  /** A later step writes the report. */
+  async #survey(run: Run, lane: Lane, peers: readonly string[] | undefined): Promise<void> {
+    this.#isSurveying = true;
+    lane.surveysAtMs = Infinity;
+    const tookMs = await this.#openSession(run, peers);
+    lane.surveysAtMs = this.#options.clock.now() + LANE_PAUSE_FACTOR * tookMs;
+    this.#isSurveying = false;
+  }
+
+  /** Resolves with the time that the responder took. */
+  async #openSession(run: Run, peers: readonly string[] | undefined): Promise<number> {
+    const { responder, clock } = this.#options;
     const startedAtMs = clock.now();
     const next = await responder
-      .start(query, ended.signal)
+      .start(run.query, run.ended.signal)
       .catch((error: unknown) => () => ({ code: 500, body: messageOf(error) }));
-    this.#workMs = clock.now() - startedAtMs;
-    if (!next) ended.abort();
-    else {
-      run.session = { next, peers };
-      run.unwritten = next(maxBodyBytes(peers?.length));
-    }
-    return this.#write(run);
+    if (next) run.session = { next, peers };
+    else run.ended.abort();
+    return clock.now() - startedAtMs;
   }
 
   /** The name of this replica if it leads, and else one that no pod has. */
@@ -223,12 +253,12 @@ export class QueryRunner {
       metadata: { uid: query.metadata.uid },
       status: { replicas: { [this.#options.replica]: entry } },
     };
-    const isWritten = await this.#send(query, (path, signal) =>
+    const storedBytes = await this.#send(query, (path, signal) =>
       this.#options.client.patch(`${path}/status`, { type: 'merge', body }, signal),
     );
     run.unwritten = undefined;
-    if (!isWritten || entry.code !== IN_PROGRESS) run.ended.abort();
-    return entry.body.length;
+    if (storedBytes === undefined || entry.code !== IN_PROGRESS) run.ended.abort();
+    return Math.max(entry.body.length, storedBytes ?? 0);
   }
 
   async #delete({ query }: Run): Promise<number> {
@@ -239,18 +269,21 @@ export class QueryRunner {
     return 0;
   }
 
-  /** Resolves with false if the object is gone or replaced. */
+  /**
+   * Resolves with the size of the reply, or undefined if the object is gone or replaced. The reply to a patch is the whole
+   * object, as it is stored and sent to every watcher.
+   */
   async #send(
     { metadata }: TricksterQuery,
     send: (path: string, signal: AbortSignal) => Promise<unknown>,
-  ): Promise<boolean> {
+  ): Promise<number | undefined> {
     const kind = this.#options.findKind();
-    if (!kind) return false;
+    if (!kind) return undefined;
     try {
-      await send(objectPath(kind, metadata), AbortSignal.timeout(WRITE_TIMEOUT_MS));
-      return true;
+      const reply = await send(objectPath(kind, metadata), AbortSignal.timeout(WRITE_TIMEOUT_MS));
+      return Buffer.byteLength(JSON.stringify(reply));
     } catch (error) {
-      if ([404, 409, 422].some((status) => isStatus(error, status))) return false;
+      if ([404, 409, 422].some((status) => isStatus(error, status))) return undefined;
       throw error;
     }
   }

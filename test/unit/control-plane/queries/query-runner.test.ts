@@ -26,12 +26,14 @@ class Replica {
   readonly signals = new Map<string, AbortSignal>();
   isLeader = true;
   failure: number | undefined;
+  stored: object = {};
+  survey: Promise<void> | undefined;
   respond: NextResponse = () => ({ code: 200, body: '{}' });
   readonly #queries$ = new BehaviorSubject<ReadonlyMap<string, TricksterQuery>>(new Map());
   readonly #call = (verb: string, path: string, body?: object): Promise<unknown> => {
     const key = path.replace(/.*namespaces\/(.*)\/tricksterqueries(\/[^/]+).*/, '$1$2');
     this.calls.push({ verb, key, atMs: this.clock.now(), ...(body && { body }) });
-    return this.failure ? Promise.reject(refusal(path, this.failure, {})) : Promise.resolve({});
+    return this.failure ? Promise.reject(refusal(path, this.failure, {})) : Promise.resolve(this.stored);
   };
   readonly runner = new QueryRunner({
     client: {
@@ -44,9 +46,10 @@ class Replica {
     responder: {
       isReady: true,
       isOneOfSeveral: false,
-      start: ({ metadata }, signal) => {
+      start: async ({ metadata, spec }, signal) => {
         this.signals.set(metadata.name, signal);
-        return Promise.resolve((maxBytes) => this.respond(maxBytes));
+        if (spec.command === 'cache') await this.survey;
+        return (maxBytes) => this.respond(maxBytes);
       },
     },
     isLeader: () => this.isLeader,
@@ -150,6 +153,29 @@ describe('QueryRunner', function () {
     replica.create(['shop/second']);
     await replica.pass(5_000);
     expect(replica.calls[1]?.atMs).to.be.within(4_000, 4_500);
+  });
+
+  it('counts the whole object for each write', async () => {
+    replica.stored = { metadata: { annotations: { large: 'x'.repeat(128 * 1024) } } };
+    replica.respond = () => ({ code: 202, body: '{}' });
+    replica.create(['shop/tail']);
+    await replica.pass(5_000);
+    expect(replica.calls.map(({ atMs }) => atMs)).to.deep.equal([0, 4_100]);
+  });
+
+  it('responds to others during a slow cache report, and runs one report at a time', async () => {
+    const { promise, resolve } = Promise.withResolvers<undefined>();
+    replica.survey = promise;
+    replica.create(['slow/first', 'slow/second', 'blog/third'], { command: 'cache' });
+    replica.create(['shop/status']);
+    await replica.pass(2_000);
+    expect(replica.summary).to.deep.equal(['patch shop/status']);
+    expect([...replica.signals.keys()]).to.deep.equal(['first', 'status']);
+    resolve(undefined);
+    await replica.pass(7_000);
+    expect(replica.summary.slice(1)).to.have.members(['patch slow/first', 'patch blog/third']);
+    await replica.pass(2_000);
+    expect(replica.summary.at(-1)).to.equal('patch slow/second');
   });
 
   it('replaces a response that is too large with an error', async () => {
