@@ -83,6 +83,27 @@ describe('kube/kube-sources', () => {
     return seen;
   }
 
+  it('stops reporting a missing permission when its namespace is no longer selected', async () => {
+    const namespace = (labels: object) => ({ apiVersion: 'v1', kind: 'Namespace', metadata: { labels } });
+    const message = 'cannot list resource "secrets" in API group "" in the namespace "blog"';
+    server.plan(({ path }) => path.endsWith('/blog/secrets'), { status: 403, message }, Infinity);
+    server.put('/api/v1/namespaces/blog', namespace({ team: 'yes' }));
+    let messages: readonly string[] = [];
+    subscriptions.push(
+      client.missingPermissions.messages$.subscribe({
+        next: (all) => (messages = all),
+        error: () => undefined,
+      }),
+    );
+    const secretScope: KubeSourcesOptions['secretScope'] = (namespaces) =>
+      new Set([...namespaces].flatMap(([name, { metadata }]) => (metadata.labels?.['team'] ? name : [])));
+    follow(open({ secretScope }).sources, 'Secret');
+    await until(() => messages.length > 0);
+    expect(messages.join()).to.contain(message);
+    server.put('/api/v1/namespaces/blog', namespace({}));
+    await until(() => messages.length === 0);
+  });
+
   it('reads all pages before it reports anything, then follows changes', async () => {
     for (let index = 0; index < 501; index += 1)
       server.put(inNamespace('ns', 'services', `s${index}`), service());

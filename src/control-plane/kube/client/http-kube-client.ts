@@ -99,6 +99,11 @@ export class HttpKubeClient implements KubeClient {
     }
   }
 
+  release(path: string): void {
+    for (const streams of [false, true])
+      this.missingPermissions.allowed(permissionOf({ method: 'GET', path, streams, signal: undefined }));
+  }
+
   get(path: string, signal?: AbortSignal): Promise<unknown> {
     return this.#json({ method: 'GET', path, signal });
   }
@@ -150,7 +155,7 @@ export class HttpKubeClient implements KubeClient {
       throw pending(call, error);
     }
     this.#reachability.saw(response.statusCode);
-    const permission = `${describe(call)}${call.streams === true ? ' watch' : ''}`;
+    const permission = permissionOf(call);
     if (response.statusCode !== 403) this.missingPermissions.allowed(permission);
     if (response.statusCode < 300) return response;
 
@@ -226,6 +231,10 @@ function queryString(query: Query): string {
 
 function describe({ method, path }: Call): string {
   return `${method} ${path}`;
+}
+
+function permissionOf(call: Call): string {
+  return `${describe(call)}${call.streams === true ? ' watch' : ''}`;
 }
 
 function pending(call: Call, error: unknown): KubeApiError {

@@ -19,6 +19,8 @@ export interface KubeClient {
     signal: AbortSignal,
     onOpen?: () => void,
   ): AsyncIterable<readonly string[]>;
+  /** Withdraws the report that listing or watching this path is forbidden, because it is no longer needed. */
+  release?(path: string): void;
   get(path: string, signal?: AbortSignal): Promise<unknown>;
   create(path: string, body: object, signal?: AbortSignal): Promise<unknown>;
   /** Sends a PUT. `body.metadata.resourceVersion` guards against lost updates. */

@@ -21,6 +21,8 @@ export interface ListWatch {
   list(reduce?: ReduceItem): Observable<RawList>;
   /** Lines of the watch stream in batches; completes when the server ends it. `onOpen` is called when the server has accepted it. */
   watch(resourceVersion: string, onOpen?: () => void): Observable<readonly string[]>;
+  /** Called when no further request follows. */
+  release?(): void;
 }
 
 type ReduceItem = (raw: unknown) => unknown;
@@ -57,6 +59,10 @@ export class KubeListWatch implements ListWatch {
     this.#client = client;
     this.#target = target;
     this.#random = random;
+  }
+
+  release(): void {
+    this.#client.release?.(this.#target.path);
   }
 
   list(reduce: ReduceItem = (raw) => raw): Observable<RawList> {

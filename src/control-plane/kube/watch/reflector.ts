@@ -7,6 +7,7 @@ import {
   defer,
   delay,
   EMPTY,
+  finalize,
   from,
   ignoreElements,
   map,
@@ -127,6 +128,7 @@ export class Reflector<T extends KubernetesObject, K extends string = Kind> {
     return defer(() => run.step()).pipe(
       retry({ delay: (error: unknown) => run.failed(error) }),
       repeat({ delay: () => run.ended() }),
+      finalize(() => this.#options.listWatch.release?.()),
     );
   }
 }
