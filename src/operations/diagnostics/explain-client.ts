@@ -20,8 +20,10 @@ export function clientVerdicts(
   configuration: ProxyConfiguration,
   { accessControls = [] }: HttpRule,
   addresses: Addresses,
+  seesClient: (control: string) => boolean = () => true,
 ): readonly ClientVerdict[] {
   return accessControls
+    .filter(seesClient)
     .flatMap((key) => configuration.accessControls.find((control) => control.key === key) ?? [])
     .flatMap((control) => verdictsOf(control, addresses));
 }

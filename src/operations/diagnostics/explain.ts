@@ -155,7 +155,7 @@ function answerOf(runs: Runs, subject: Subject): Answer {
   const details = {
     ...(otherReadings.length > 0 && { otherReadings }),
     ...(peer !== undefined && {
-      client: clientVerdicts(configuration, rule, { client: first.clientAddress, peer }),
+      client: clientVerdicts(configuration, rule, { client: first.clientAddress, peer }, request.seesClient),
     }),
     rule: view,
   };

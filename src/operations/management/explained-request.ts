@@ -15,6 +15,8 @@ export interface ExplainedRequest {
   readonly headers: readonly (readonly [name: string, value: string])[];
   /** The address that connects, in its canonical form. */
   readonly client?: string | undefined;
+  /** Whether the access control with this key gets that address. Default: all do. */
+  readonly seesClient?: (control: string) => boolean;
 }
 
 /** RFC 9110 section 5.6.2. */

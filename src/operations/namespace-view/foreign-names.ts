@@ -17,11 +17,13 @@ const TIME = /^\d+:\d+:\d+$/;
 
 const namespacesOf = perObject(
   (cluster: ClusterSnapshot): ReadonlySet<string | undefined> =>
-    new Set(
-      KINDS.flatMap(({ kind, namespaced }) =>
+    new Set([
+      // A namespace that cannot be read has no objects.
+      ...(cluster.gaps ?? []).map(({ namespace }) => namespace),
+      ...KINDS.flatMap(({ kind, namespaced }) =>
         namespaced ? Array.from(cluster[kind].keys(), (key) => key.slice(0, key.indexOf('/'))) : [],
       ),
-    ),
+    ]),
 );
 
 /**
@@ -51,6 +53,16 @@ export class ForeignNames {
       .replaceAll(NAMESPACE, (match: string, ofService: string | undefined) =>
         this.#isForeign(ofService ?? match) ? HIDDEN_NAME : match,
       );
+  }
+
+  /** Like {@link mask}, but leaves these parts of the text as they are. */
+  maskExcept(text: string, parts: readonly string[]): string {
+    const [longest, ...others] = parts.toSorted((a, b) => b.length - a.length);
+    if (longest === undefined) return this.mask(text);
+    return text
+      .split(longest)
+      .map((rest) => this.maskExcept(rest, others))
+      .join(longest);
   }
 
   /** Replaces the whole message if it has a foreign name, because it may go on to describe that object. */

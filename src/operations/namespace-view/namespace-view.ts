@@ -3,8 +3,10 @@
  * that is added to a report stays hidden until it is listed.
  */
 import type { HeldStatus } from '../../control-plane/status/status-store.js';
+import { CAUSES } from '../../shared/causes/causes.js';
 import { parseObjectKey } from '../../shared/formats/object-keys.js';
 import type { AddressReport, SurveyRequest } from '../../shared/ir/cache-survey.js';
+import { originOf } from '../../shared/ir/denials.js';
 import type { TailEntry, TailFilter } from '../../shared/ir/tail.js';
 import type { WafFinding } from '../../shared/ir/waf-finding.js';
 import { defined } from '../../shared/util/collections/collections.js';
@@ -14,13 +16,15 @@ import { routeKeyPrefixes } from '../diagnostics/object-ids.js';
 import type { AdviceRequest } from '../management/advice-handlers.js';
 import type { Advice } from '../management/api/advice.js';
 import type { CacheReport } from '../management/api/cache.js';
-import { responseText } from '../management/api/explain.js';
 import { errorShareText, type Problem } from '../management/api/overview.js';
 import type { BackendView, ExplainedResponse, Explanation, RuleView } from '../management/api/routes.js';
 import type { CacheView } from '../management/cache-handler.js';
 import type { ExplainedRequest } from '../management/explained-request.js';
 import { ForeignNames } from './foreign-names.js';
+import { gapProblems } from './gap-problems.js';
 import { servedIn } from './served-in.js';
+
+const CPU_LIMIT = CAUSES['cpu-limit'];
 
 /** What operators see. */
 export interface OperatorView {
@@ -34,17 +38,19 @@ export class NamespaceView {
   readonly #all: OperatorView;
   readonly #own: Served;
   readonly #names: ForeignNames;
+  readonly #gaps: readonly Problem[];
 
   constructor(namespace: string, all: OperatorView, served: Served) {
     this.#namespace = namespace;
     this.#all = all;
     this.#own = servedIn(namespace, served);
     this.#names = new ForeignNames(namespace, served.cluster, this.#own);
+    this.#gaps = gapProblems(namespace, served.cluster);
   }
 
-  /** Whether this installation serves any object of the namespace. */
+  /** Whether this installation serves any object of the namespace, or cannot tell. */
   get isServed(): boolean {
-    return this.#own.statuses.length > 0;
+    return this.#own.statuses.length > 0 || this.#gaps.length > 0;
   }
 
   statuses(): readonly HeldStatus[] {
@@ -55,28 +61,37 @@ export class NamespaceView {
   }
 
   problems(): readonly Problem[] {
-    return [...this.#gatewayProblems(), ...this.#problems(this.#all.diagnostics.about(this.#own).problems())];
+    return [
+      ...this.#gaps,
+      ...this.#gatewayProblems(),
+      ...this.#problems(this.#all.diagnostics.about(this.#own).problems()),
+    ];
   }
 
   /** Only the namespace's routes are matched, so a URL that they do not match reveals nothing about who serves it. */
   explain(asked: ExplainedRequest): Explanation {
+    // The user chooses the address freely, and could otherwise find the bounds of a shared Gateway's address lists.
+    const seesClient = (key: string): boolean => originOf(key).policy.startsWith(`${this.#namespace}/`);
+    const limited = { ...asked, seesClient };
     const {
       request,
       problem,
       problems = [],
       answers,
-    } = this.#all.diagnostics.about(this.#own).explain(asked) ?? {};
+    } = this.#all.diagnostics.about(this.#own).explain(limited) ?? {};
     const unmatched = (text: string, all: readonly Problem[]): Explanation => {
-      const own = this.#problems([...new Set(all)]);
-      return { ...defined({ request }), problem: this.#mask(text), ...(own.length > 0 && { problems: own }) };
+      const own = [...this.#gaps, ...this.#problems([...new Set(all)])];
+      return { ...defined({ request }), problem: text, ...(own.length > 0 && { problems: own }) };
     };
     if (!answers) return unmatched(problem ?? '', problems);
     if (!answers.some(({ routeId }) => this.#isOwn(routeId)))
       return unmatched(
-        `No route in namespace ${this.#namespace} matches the request.`,
+        answers.some(({ response }) => response?.cause === 'cpu-limit')
+          ? `The gateway responds with ${CPU_LIMIT.status}: ${CPU_LIMIT.text}. ${CPU_LIMIT.fix}`
+          : `No route in namespace ${this.#namespace} matches the request.`,
         answers.flatMap((answer) => answer.problems ?? []),
       );
-    const actual = this.#all.diagnostics.explain(asked)?.answers ?? [];
+    const actual = this.#all.diagnostics.explain(limited)?.answers ?? [];
     return {
       ...defined({ request }),
       answers: answers.flatMap((answer, index) =>
@@ -217,22 +232,15 @@ export class NamespaceView {
       };
     if (!actual?.otherReadings?.some(({ routeId }) => !this.#isOwn(routeId))) return own;
     const note =
-      'A backend may take its path for that of a route in another namespace, whose guards apply too';
-    const { status, cause } = actual.response ?? {};
-    if (status === undefined) return { ...own, summary: `${own.summary} ${note}.` };
-    const response = { status, ...defined({ cause }) };
-    return {
-      ...own,
-      summary: `${own.summary} ${note}. With them, it gets ${responseText(response)}.`,
-      response,
-    };
+      'A backend may take its path for that of a route in another namespace, whose guards apply too and can change the result.';
+    return { ...own, summary: `${own.summary} ${note}` };
   }
 
   #answer(answer: ExplainedResponse): ExplainedResponse {
     const { summary, response, unchecked, otherReadings, entrances, routeId, rule, client, problems } =
       answer;
     return {
-      summary: this.#mask(summary),
+      summary: this.#names.maskExcept(summary, redirectsOf(answer)),
       entrances: entrances.filter(({ name }) => !this.#names.hasName(name)),
       ...defined({
         response,
@@ -303,4 +311,11 @@ export class NamespaceView {
     const details = defined({ exclusion, problem: problem && this.#names.guard(problem) });
     return { id, policy: this.#mask(policy), result, matches, ...details };
   }
+}
+
+/** They repeat the user's URL, so masking them would confirm the names that it guesses. */
+function redirectsOf({ response, backends = [] }: ExplainedResponse): readonly string[] {
+  return [response, ...backends.map((backend) => backend.response)].flatMap((one) =>
+    one?.location === undefined ? [] : ` to ${one.location}`,
+  );
 }

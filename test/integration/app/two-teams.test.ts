@@ -367,8 +367,68 @@ describe('two teams on one Gateway and one hostname', function () {
     const { status } = await sendRequest(gateway.ports.http, { host: HOST, path: '/STAFF' });
     const explained = await ask(alpha, 'explain', { url: urlOf('/STAFF'), client: '127.0.0.1' });
     expect(status).to.be.within(400, 403);
-    expect(explained).to.contain(`With them, it gets ${status}`);
+    expect(explained).to.contain('whose guards apply too').and.not.to.contain(`"status": ${status}`);
     expectNothingOf(omega, [explained]);
+  });
+
+  for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++)
+    it(`responds alike whatever the other team's names, addresses and namespace are (seed ${seed})`, async () => {
+      const team: Team = { name: 'alpha', namespace: `alike-${seed}`, ports: ports.get('alpha')! };
+      const parent = { namespace: 'infra', name: 'edge' };
+      const route = (id: string, path: string, rule: object) =>
+        k8s.httpRoute(id, parent, [{ matches: [{ path: { value: path } }], ...rule }], { hostnames: [HOST] });
+      const redirect = { filters: [{ type: 'RequestRedirect', requestRedirect: { scheme: 'https' } }] };
+      const guesses = 'omega/x,sigma/x,a.omega.svc,infra/omega-all,Service/sigma/sigma-web';
+
+      async function responsesBeside(name: string, cidr: string): Promise<readonly string[]> {
+        const dice = new Dice(seed);
+        const other: Team = { name, namespace: name, ports: ports.get('omega')! };
+        const acl = () => ({ ipACL: dice.pick<object>({ allow: [cidr] }, { deny: [cidr] }) });
+        await gateway.edit([
+          k8s.gatewayClass(),
+          k8s.addressPool(),
+          ...gatewayOf({ name, namespace: 'infra' }, gateway.ports.http, dice).slice(0, 1),
+          ...(seed % 2
+            ? [k8s.trafficPolicy(`infra/${name}-all`, { group: GROUP, kind: 'Gateway', name: 'edge' }, acl())]
+            : []),
+          route(`${team.namespace}/all`, '/', k8s.ruleTo('web')),
+          route(`${team.namespace}/moved`, '/moved', redirect),
+          k8s.serviceAt(`${team.namespace}/web`, team.ports[0]),
+          k8s.trafficPolicy(`${team.namespace}/own`, 'all', { ipACL: { deny: ['203.0.113.9'] } }),
+          ...objectsOf(other, team, parent, dice).filter((one) => !JSON.stringify(one).includes('catch-all')),
+          route(`${name}/${name}-staff`, '/staff', k8s.ruleTo(`${name}-web`)),
+          k8s.trafficPolicy(`${name}/${name}-staff`, `${name}-staff`, acl()),
+        ]);
+        const responses = [await ask(team, 'status'), await ask(team, 'cache')];
+        for (const path of ['/', '/staff', '/STAFF', `/moved?${guesses}`])
+          for (const client of ['198.51.100.63', '198.51.100.64', '203.0.113.9'])
+            responses.push(await ask(team, 'explain', { url: urlOf(path), client }));
+        return responses.map((response) => response.replaceAll(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, ''));
+      }
+
+      const first = await responsesBeside('omega', '198.51.100.0/26');
+      expect(await responsesBeside('sigma', '198.51.100.64/27')).to.deep.equal(first);
+      expect(first.join())
+        .to.contain('whose guards apply too')
+        .and.to.contain('takes precedence')
+        .and.to.contain('The client 203.0.113.9 is refused')
+        .and.to.match(/redirects to \S+omega\/x,sigma\/x/);
+    });
+
+  it('says that its patterns exceed the CPU limit', async () => {
+    const headers = [{ type: 'RegularExpression', name: 'x-long', value: '[ab]*a[ab]{200}c' }];
+    const { alpha } = await serve(909, ([team]) => [
+      k8s.httpRoute(
+        `${team!.namespace}/slow`,
+        { namespace: 'infra', name: 'edge' },
+        [{ matches: [{ headers }], ...k8s.ruleTo('alpha-web') }],
+        { hostnames: ['slow.test'] },
+      ),
+    ]);
+    const dice = new Dice(1);
+    const header = `x-long:${Array.from({ length: 11_000 }, () => dice.pick('a', 'b')).join('')}`;
+    const url = `http://slow.test:${gateway.ports.http}/`;
+    expect(await ask(alpha, 'explain', { url, header })).to.contain('responds with 503');
   });
 
   it("says that the other team's Gateway does not serve a route, but not why", async () => {

@@ -221,6 +221,25 @@ describe('kubectl trickster -n', function () {
     expect(warnings).to.include('Warning: the results do not include old: it has not responded');
   });
 
+  it("shows a route as bad while another namespace's Gateway does not serve it", async () => {
+    for (const gateway of gateways.values()) {
+      const allowedRoutes = { namespaces: { from: 'All' } };
+      const tls = { certificateRefs: [{ name: 'absent' }] };
+      await gateway.edit([
+        k8s.gatewayClass(),
+        k8s.addressPool(),
+        k8s.gateway('infra/gw', [
+          { name: 'https', protocol: 'HTTPS', port: gateway.ports.https, allowedRoutes, tls },
+        ]),
+        k8s.httpRoute('shop/web', { namespace: 'infra', name: 'gw' }, [k8s.ruleTo('web')]),
+        k8s.serviceAt('shop/web', (origin.address() as AddressInfo).port),
+      ]);
+    }
+    expect(await statusCommand('httproutes', { ...(await connect()), namespace: 'shop' }))
+      .to.match(/^BAD HTTPRoute shop\/web/m)
+      .and.to.contain('It is not served, because of Gateway infra/gw.');
+  });
+
   it('says what to check if no replica responds', async () => {
     const access = await connect({ firstMs: 100, peersMs: 1, unknownMs: 1 }, 'absent');
     expect(await statusCommand(undefined, access).catch(messageOf)).to.contain('No replica has responded');

@@ -4,6 +4,9 @@ import type { Failure } from '../../pipeline/exchange/gateway-responses/failure.
 import { HttpExchange } from '../../pipeline/exchange/http-exchange.js';
 import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
 
+/** RFC 5737. It stands for a client whose address is unknown. */
+export const SOME_ADDRESS = '192.0.2.1';
+
 /** A response that the gateway would send itself. */
 export interface DryRunResponse {
   /** 0 if the gateway closes the connection. */
@@ -18,6 +21,7 @@ export interface DryRunResponse {
 export class DryRunExchange extends HttpExchange {
   /** Without it, the address is a placeholder. */
   isClientKnown = false;
+  seesClient: ((control: string) => boolean) | undefined = undefined;
   /** The backend that a rule selects, by its position. */
   backendIndex = 0;
   own: DryRunResponse | undefined = undefined;
@@ -32,6 +36,18 @@ export class DryRunExchange extends HttpExchange {
     const isPassedOver = this.#isPassedOver;
     this.#isPassedOver = false;
     return isPassedOver;
+  }
+
+  /** Runs an access control, with the placeholder for the address unless the control may see it. */
+  runControl<T>(key: string, run: () => T): T {
+    if (this.seesClient?.(key) !== false) return run();
+    const { client, isClientKnown: wasKnown } = this;
+    this.client = { ...client, address: SOME_ADDRESS };
+    this.isClientKnown = false;
+    const outcome = run();
+    this.client = client;
+    this.isClientKnown = wasKnown;
+    return outcome;
   }
 
   assumePassed(step: string): void {

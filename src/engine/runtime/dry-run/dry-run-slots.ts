@@ -57,7 +57,7 @@ class LazySlot extends ControlSlot {
     this.#load();
     if (!(exchange instanceof DryRunExchange)) return super.run(exchange);
     const earlier = exchange.own;
-    const outcome = super.run(exchange);
+    const outcome = exchange.runControl(this.key, () => super.run(exchange));
     if (exchange.own && !earlier) exchange.own.control ??= this.key;
     return outcome === RESPONDED && exchange.wasPassedOver() ? CONTINUE : outcome;
   }

@@ -38,11 +38,8 @@ import { isConnectionSpecific } from '../../protocols/http2/field-rules.js';
 import { readRequest, requestFieldsOf } from '../../protocols/http2/request-head.js';
 import { guardMerger } from '../data-plane/guard-merger.js';
 import { RuleCompiler, type RuleServices } from '../data-plane/rule-compiler.js';
-import { assumePassed, DryRunExchange, type DryRunResponse } from './dry-run-exchange.js';
+import { assumePassed, DryRunExchange, type DryRunResponse, SOME_ADDRESS } from './dry-run-exchange.js';
 import { type DryRunControls, dryRunSlots } from './dry-run-slots.js';
-
-/** RFC 5737. It stands for a client whose address is unknown. */
-const SOME_ADDRESS = '192.0.2.1';
 
 export interface DryRunRequest {
   readonly method: string;
@@ -52,6 +49,8 @@ export interface DryRunRequest {
   readonly sni?: string | undefined;
   /** The address that connects. */
   readonly client?: string | undefined;
+  /** Whether the access control with this key gets that address. Default: all do. */
+  readonly seesClient?: (control: string) => boolean;
 }
 
 export interface RuleSource {
@@ -134,6 +133,7 @@ export class DryRun {
     const router = observedRouter(this.#router, observe);
     const exchange = exchangeOf(router, context, head);
     exchange.isClientKnown = request.client !== undefined;
+    exchange.seesClient = request.seesClient;
     exchange.backendIndex = backendIndex;
     if (context.handshake?.clientValidation === 'require') exchange.assumePassed('client certificate');
     exchange.begin();
