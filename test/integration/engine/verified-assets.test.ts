@@ -271,6 +271,12 @@ describe('the default sharing rule', function () {
     try {
       await other.start(setup);
       for (const path of paths) await verified('declared', path, ANN, other);
+      // An immediate stop does not wait for the writes: one for each path, and the variant index of the last.
+      const writes = async () => {
+        const { body } = await sendRequest(other.ports.metrics, { path: '/metrics' });
+        return Number(/operation_objects_total\{.*operation="set",status="ok"\} (\d+)/.exec(body)?.[1]);
+      };
+      await until(async () => (await writes()) > paths.length, 100);
       await other.halt();
       await other.start(setup);
       for (const path of paths)
