@@ -122,8 +122,6 @@ export async function checkTasks(run: TestRun, direct: Required<Site>): Promise<
   const compare = await checkCaching(run, {
     backendPort: direct.port,
     recipes: { recipe: { ...recipeFor(direct.port), promisedAge: '5m', limitsBackend: true } },
-    // `NeverStore` serves stored responses to requests with cookies too, so an editor gets the published page.
-    statedLimits: { README: [/^\/article: the sender gets the response for a stranger/m] },
     logIn: (site, name) => new Visitor(site, { user: name }),
     work: async ({ site, alice, bob, stranger, browse }) => {
       for (const user of [alice, bob, stranger]) await (await browse(user, '/account')).close();

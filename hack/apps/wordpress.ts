@@ -347,8 +347,6 @@ export const wordpress: Application = {
       recipes: Object.fromEntries(
         Object.entries(variants).map(([variant, objects]) => [variant, { objects, promisedAge: '10m' }]),
       ),
-      // WordPress gives this page a lifetime without `Vary`, and `NeverStore` serves stored responses to users too.
-      statedLimits: { README: [/moderation-hash=.* gets the response for a stranger/] },
       credentialHeaders: ['x-wp-nonce'],
       logIn: (site, name) => logIn(site, name === 'alice' ? 'admin' : name),
       work: workDirectly.bind(undefined, run),

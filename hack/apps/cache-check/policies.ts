@@ -32,7 +32,6 @@ export function readmeRecipe({ objects = [], ...setup }: GatewaySetup = {}): Rec
     ...setup,
     objects: [...objects, ...parseManifests(block.text)],
     promisedAge: '5m',
-    limitsBackend: true,
   };
 }
 
