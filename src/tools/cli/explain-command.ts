@@ -119,11 +119,7 @@ function backendSummary(
   caching: NonNullable<ExplainedResponse['backends']>[number] | undefined,
   noEndpoints: string,
 ): object {
-  const { id, share, refusal, cache, policies, endpoints, endpointCount } = backend;
-  const states = endpoints.map(
-    ({ address, state, problem }) => `${address} ${state}${problem === undefined ? '' : ` (${problem})`}`,
-  );
-  const more = endpointCount > endpoints.length ? [`and ${endpointCount - endpoints.length} more`] : [];
+  const { id, share, refusal, cache, policies } = backend;
   return {
     name: id === undefined ? 'invalid reference' : labelOf(id),
     ...(share < 1 && { share: percentText(share) }),
@@ -135,12 +131,20 @@ function backendSummary(
     query: caching?.query,
     sharing: caching?.sharing,
     nothingStored: caching?.nothingStored,
-    ...(id !== undefined && {
-      endpoints: backend.isForeign
-        ? 'not shown, because they are in another namespace'
-        : (unlessEmpty([...states, ...more]) ?? noEndpoints),
-    }),
+    ...(id !== undefined && { endpoints: endpointsSummary(backend, noEndpoints) }),
   };
+}
+
+function endpointsSummary(
+  { isForeign, endpoints, endpointCount }: BackendView,
+  noEndpoints: string,
+): string | readonly string[] {
+  if (isForeign) return 'not shown, because they are in another namespace';
+  const states = endpoints.map(
+    ({ address, state, problem }) => `${address} ${state}${problem === undefined ? '' : ` (${problem})`}`,
+  );
+  const more = endpointCount > endpoints.length ? [`and ${endpointCount - endpoints.length} more`] : [];
+  return unlessEmpty([...states, ...more]) ?? noEndpoints;
 }
 
 function policyNames(policies: readonly PolicyView[]): readonly string[] | undefined {

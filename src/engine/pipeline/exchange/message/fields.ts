@@ -328,6 +328,10 @@ export class FieldList implements Fields {
     this.#removals &&= this.#removals.with(name, this.getAll(name));
     if (this.#base?.get(name) !== undefined) this.#dissolve();
     if (this.#inTail(name) !== undefined) this.#flattenTail();
+    this.#removeLines(name);
+  }
+
+  #removeLines(name: string): void {
     const flat = this.#flat;
     let kept = 0;
     for (let i = 0; i + 1 < flat.length; i += 2) {
