@@ -8,8 +8,8 @@ import { parseDuration } from '../../src/shared/util/text/duration.js';
 const TESTS: Readonly<Record<string, (entry: TailEntry, text: string) => boolean>> = {
   host: ({ host }, text) => tailHost(host) === tailHost(text),
   route: ({ route = '' }, text) => `/${route}`.toLowerCase().endsWith(`/${text.toLowerCase()}`),
-  status: ({ status }, text) =>
-    (tailStatuses(text) ?? []).some(([first, last]) => status >= first && status <= last),
+  status: ({ status, countsAs = status }, text) =>
+    (tailStatuses(text) ?? []).some(([first, last]) => countsAs >= first && countsAs <= last),
   path: ({ path }, text) => readablePath(path).startsWith(readablePath(text)),
   client: ({ client }, text) => isInNetwork(client, text),
   id: ({ requestId }, text) => requestId === text,

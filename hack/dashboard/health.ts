@@ -50,6 +50,23 @@ export async function checkHealth({ page, gateway, check, open, screenshot }: Se
     };
     await until(isShown, 300, 30_000);
   });
+  await check('narrowing the tail to 5xx keeps its failed gRPC calls', async () => {
+    await page.getByLabel('Status', { exact: true }).fill('5xx');
+    await page.keyboard.press('Enter');
+    await until(
+      async () => page.url().includes('status=5xx') && (await page.locator('tbody .badge.ok').count()) === 0,
+    );
+    await shows(page, 'tbody .badge.error', 'gRPC 13 INTERNAL');
+  });
+  await check('the tail shows a response that was broken off as an error', async () => {
+    await open('tail?host=flaky.localhost&status=5xx');
+    const failed = page.locator('tbody .badge.error', { hasText: '200 incomplete' });
+    const isShown = async (): Promise<boolean> => {
+      await site.breakOff(gateway.ports.http);
+      return (await failed.count()) > 0;
+    };
+    await until(isShown, 300, 30_000);
+  });
   gateway.writeObjects('health.yaml', '# No objects\n');
   site.stop();
 }

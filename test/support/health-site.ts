@@ -11,8 +11,12 @@ const GRPC_CALL = { method: 'POST', headers: { 'content-type': 'application/grpc
 
 export class HealthSite {
   #count = 0;
-  /** `/flaky` fails every second request, and `/call` every second gRPC call. */
+  /** `/flaky` fails every second request, and `/call` every second gRPC call. `/cut` ends its response early. */
   readonly #origin = createServer(({ url = '' }, response) => {
+    if (url === '/cut') {
+      response.writeHead(200, { 'content-length': 1000 }).write('x', () => response.socket?.end());
+      return;
+    }
     const isFailing = url !== '/' && this.#count++ % 2 === 0;
     if (url === '/call')
       response.writeHead(200, { 'content-type': 'application/grpc', 'grpc-status': isFailing ? '13' : '0' });
@@ -59,6 +63,10 @@ export class HealthSite {
 
   async call(port: number): Promise<void> {
     await sendRequest(port, { host: 'calls.localhost', path: '/call', ...GRPC_CALL });
+  }
+
+  async breakOff(port: number): Promise<void> {
+    await sendRequest(port, { host: 'flaky.localhost', path: '/cut' }).catch(() => undefined);
   }
 
   stop(): void {

@@ -48,6 +48,6 @@ export class BackendFailures {
   }
 }
 
-function isUnreachable(failure: EndpointFailure | undefined): boolean {
+export function isUnreachable(failure: EndpointFailure | undefined): boolean {
   return failure?.kind === 'connect' || failure?.kind === 'tls';
 }

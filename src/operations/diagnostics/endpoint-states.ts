@@ -1,7 +1,7 @@
 import type { UpstreamHealth } from '../../shared/ir/endpoint-health.js';
 import { isReady, type Upstream } from '../../shared/ir/upstream.js';
 import type { EndpointView } from '../management/api/routes.js';
-import type { KnownFailure } from './backend-failures.js';
+import { isUnreachable, type KnownFailure } from './backend-failures.js';
 
 export interface EndpointState extends EndpointView {
   readonly failure?: KnownFailure;
@@ -31,7 +31,9 @@ export class EndpointStates {
   isLost({ key, endpoints, refusal }: Upstream): boolean {
     if (refusal) return false;
     const out = new Set(this.#impaired.get(key)?.out.map(({ endpoint }) => endpoint));
-    const hasHealthy = endpoints.some((one) => isReady(one) && !out.has(`${one.address}:${one.port}`));
+    const isUp = (address: string): boolean =>
+      !out.has(address) && !isUnreachable(this.#failures.get(`${key} ${address}`));
+    const hasHealthy = endpoints.some((one) => isReady(one) && isUp(`${one.address}:${one.port}`));
     return !hasHealthy || this.#replaced.has(key);
   }
 

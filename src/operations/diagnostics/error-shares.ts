@@ -1,11 +1,14 @@
-/** Finds the routes and backends whose clients get many server errors, which the states of endpoints do not reveal. */
+/** Finds the routes and backends whose clients get many server errors or no responses, which the states of endpoints do not reveal. */
 import type { RouteResponses } from '../../shared/telemetry/route-responses.js';
 import type { Clock } from '../../shared/util/async/clock.js';
 import { sum } from '../../shared/util/collections/collections.js';
 import { errorShareText, type Problem, type ResponseShare } from '../management/api/overview.js';
 
+const COUNTS = ['requests', 'serverErrors', 'responded', 'unanswered', 'ownErrors'] as const;
+type Count = (typeof COUNTS)[number];
+
 /** What the clients of a route got for one backend, which is `''` if the gateway responded before it chose one. */
-export type PairResponses = Pick<RouteResponses, 'route' | 'backend' | 'requests' | 'serverErrors'>;
+export type PairResponses = Pick<RouteResponses, 'route' | 'backend' | Count>;
 
 const WINDOW_MS = 60_000;
 const STEP_MS = 10_000;
@@ -14,6 +17,8 @@ const WARNING_SHARE = 0.05;
 const ERROR_SHARE = 0.25;
 /** Fewer errors say little about a route that has little traffic. */
 const MIN_ERRORS = 5;
+/** Clients also leave long polls, so it takes more of them to suggest that a backend hangs. */
+const MIN_UNANSWERED = 10;
 
 type Snapshot = ReadonlyMap<string, PairResponses>;
 
@@ -43,23 +48,31 @@ export class RecentResponses {
     return Array.from(this.#snapshot(), ([key, now]) => {
       const before = this.#snapshots[0]?.get(key);
       // The counts of a pair start again when it leaves the configuration and returns.
-      if (!before || before.requests > now.requests || before.serverErrors > now.serverErrors) return now;
-      return {
-        ...now,
-        requests: now.requests - before.requests,
-        serverErrors: now.serverErrors - before.serverErrors,
-      };
+      if (!before || COUNTS.some((count) => before[count] > now[count])) return now;
+      return pairOf(now, (count) => now[count] - before[count]);
     });
   }
 
   #snapshot(): Snapshot {
     return new Map(
-      Array.from(this.#read(), ({ route, backend, requests, serverErrors }) => [
-        `${route} ${backend}`,
-        { route, backend, requests, serverErrors },
+      Array.from(this.#read(), (pair) => [
+        `${pair.route} ${pair.backend}`,
+        pairOf(pair, (count) => pair[count]),
       ]),
     );
   }
+}
+
+function pairOf({ route, backend }: PairResponses, read: (count: Count) => number): PairResponses {
+  return {
+    route,
+    backend,
+    requests: read('requests'),
+    serverErrors: read('serverErrors'),
+    responded: read('responded'),
+    unanswered: read('unanswered'),
+    ownErrors: read('ownErrors'),
+  };
 }
 
 /** @param known the other problems. One that is as severe already says why the requests fail. */
@@ -67,21 +80,48 @@ export function errorShareProblems(
   pairs: readonly PairResponses[],
   known: readonly Problem[],
 ): readonly Problem[] {
-  if (pairs.every(({ serverErrors }) => serverErrors === 0)) return [];
-  const ofBackends = [...Map.groupBy(pairs, ({ backend }) => backend)].flatMap(([backend, group]) => {
-    if (backend === '') return [];
-    const routes = group
-      .filter((one) => one.serverErrors > one.requests * WARNING_SHARE)
-      .map(({ route }) => route);
-    const fix = 'Check the backend’s logs. To see the requests, run "tail --status 5xx".';
-    return problemOf(backend, group).map((problem) => ({ ...problem, fix, routes }));
-  });
+  if (pairs.every(({ serverErrors, unanswered }) => serverErrors + unanswered === 0)) return [];
+  const ofBackends = [...Map.groupBy(pairs, ({ backend }) => backend)].flatMap(([backend, group]) =>
+    backend === '' ? [] : backendProblems(backend, group),
+  );
   const backends = unexplained(ofBackends, known);
   const ofRoutes = [...Map.groupBy(pairs, ({ route }) => route)].flatMap(([route, group]) => {
     const fix = 'Run "tail --status 5xx". It names the cause of each error that the gateway itself sends.';
     return problemOf(route, group).map((problem) => ({ ...problem, fix }));
   });
   return [...backends, ...unexplained(ofRoutes, [...known, ...backends])];
+}
+
+function backendProblems(backend: string, pairs: readonly PairResponses[]): readonly Problem[] {
+  // An error such as that of a rate limit counts against the route alone.
+  const tried = pairs.map((pair) => ({
+    ...pair,
+    requests: pair.requests - pair.ownErrors,
+    serverErrors: pair.serverErrors - pair.ownErrors,
+  }));
+  const [problem] = problemOf(backend, tried);
+  if (!problem) return silenceProblems(backend, pairs);
+  const routes = tried
+    .filter((one) => one.serverErrors > one.requests * WARNING_SHARE)
+    .map(({ route }) => route);
+  return [
+    { ...problem, fix: 'Check the backend’s logs. To see the requests, run "tail --status 5xx".', routes },
+  ];
+}
+
+/** Only a response tells a backend that holds long polls from one that hangs, so a single one is enough. */
+function silenceProblems(backend: string, pairs: readonly PairResponses[]): readonly Problem[] {
+  if (pairs.some(({ responded }) => responded > 0)) return [];
+  if (sum(pairs.map(({ unanswered }) => unanswered)) < MIN_UNANSWERED) return [];
+  return [
+    {
+      severity: 'warning',
+      subject: backend,
+      cause: 'The backend completed no response in the last minute, and clients gave up waiting for it.',
+      fix: 'Check whether the backend hangs or is overloaded. To see the requests, run "tail --status 499".',
+      routes: pairs.filter(({ unanswered }) => unanswered > 0).map(({ route }) => route),
+    },
+  ];
 }
 
 function problemOf(subject: string, pairs: readonly PairResponses[]): readonly Omit<Problem, 'fix'>[] {

@@ -126,13 +126,13 @@ export class NamespaceView {
   }
 
   tailEntry(entry: TailEntry): TailEntry {
-    const { atMs, client, method, host, path, status, durationMs, backendMs, bytes } = entry;
+    const { atMs, client, method, host, path, status, countsAs, durationMs, backendMs, bytes } = entry;
     const { requestId, traceId, route, rule, endpoint, cache, grpcStatus, cause, error, waf, wouldDeny } =
       entry;
     const isForeign = endpoint !== undefined && !this.#isOwn(entry.upstream);
     return {
       ...{ atMs, client, method, host, path, status, durationMs, bytes },
-      ...defined({ backendMs, requestId, traceId, route, rule, cache, grpcStatus, cause }),
+      ...defined({ backendMs, requestId, traceId, route, rule, cache, grpcStatus, cause, countsAs }),
       ...(!isForeign &&
         defined({
           endpoint,

@@ -8,7 +8,7 @@ export interface TailFilter {
   readonly host?: string;
   /** The route's key starts with one of these. */
   readonly routePrefixes?: readonly string[];
-  /** The status is in one of these ranges. */
+  /** The status, or `countsAs` if the entry has it, is in one of these ranges. */
   readonly statuses?: readonly (readonly [first: number, last: number])[];
   /** The masked path starts with this, so that no filter can probe the value of a parameter. */
   readonly path?: string;
@@ -33,6 +33,8 @@ export interface TailEntry {
   readonly path: string;
   /** 499 if the client left before the response, and 0 for a closed connection. */
   readonly status: number;
+  /** The status for filters and health, if it differs: for a failed gRPC call, or a response that was broken off. */
+  readonly countsAs?: number;
   readonly durationMs: number;
   /** The time until the backend's response headers. */
   readonly backendMs?: number;

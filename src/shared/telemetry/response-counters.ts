@@ -16,7 +16,22 @@ const DURATION_SUM = EXACT_STATUSES / STATUSES_PER_CELL;
 const BUCKETS = DURATION_SUM + 1;
 const STATUS_COUNTS = BUCKETS + RESPONSE_BUCKETS.length + 1;
 const CLASS_COUNTS = STATUS_COUNTS + EXACT_STATUSES;
-const ROW = CLASS_COUNTS + CLASSES;
+const OUTCOME_COUNTS = CLASS_COUNTS + CLASSES;
+
+/** What health needs to know beyond the status. No metric has these counts. A request has at most one outcome. */
+const OUTCOMES = [
+  /** The backend sent response headers. */
+  'responded',
+  /** The response was aborted after a status below 500. */
+  'brokenOff',
+  /** The client gave up waiting for the backend's response headers. */
+  'unanswered',
+  /** The gateway sent a server error without trying the backend. */
+  'ownErrors',
+] as const;
+export type Outcome = (typeof OUTCOMES)[number];
+
+const ROW = OUTCOME_COUNTS + OUTCOMES.length;
 
 /** One more row is shared by the pairs beyond the limit. */
 export const RESPONSE_BYTES = (MAX_ROUTE_BACKENDS + 1) * ROW * Float64Array.BYTES_PER_ELEMENT;
@@ -54,6 +69,15 @@ export class ResponseCounters {
     cells[ofStatus] = (cells[ofStatus] ?? 0) + 1;
     cells[base + BUCKETS + bucket] = (cells[base + BUCKETS + bucket] ?? 0) + 1;
     cells[base + DURATION_SUM] = (cells[base + DURATION_SUM] ?? 0) + seconds;
+  }
+
+  countOutcome(row: number, outcome: Outcome): void {
+    const cell = row * ROW + OUTCOME_COUNTS + OUTCOMES.indexOf(outcome);
+    this.#cells[cell] = (this.#cells[cell] ?? 0) + 1;
+  }
+
+  readOutcome(row: number, outcome: Outcome): number {
+    return this.#cells[row * ROW + OUTCOME_COUNTS + OUTCOMES.indexOf(outcome)] ?? 0;
   }
 
   clear(row: number): void {

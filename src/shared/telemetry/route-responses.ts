@@ -1,14 +1,16 @@
 import { routeObjectOf } from '../formats/object-keys.js';
-import type { ResponseCounts } from './response-counters.js';
+import type { Outcome, ResponseCounts } from './response-counters.js';
 import type { TrafficSource } from './traffic-metrics.js';
 
 /** What the clients of a route got for one of its backends, since the process started. */
-export interface RouteResponses extends Readonly<ResponseCounts> {
+export interface RouteResponses
+  extends Readonly<ResponseCounts>, Readonly<Record<Exclude<Outcome, 'brokenOff'>, number>> {
   /** The object that a user wrote, such as `Ingress/shop/cart`, or `other` for all pairs beyond the limit. */
   readonly route: string;
   /** Such as `Service/shop/cart/80`. It is `''` for requests that ended before a backend was chosen. */
   readonly backend: string;
   readonly requests: number;
+  /** With the responses that were broken off, which `statuses` has under the status that was sent. */
   readonly serverErrors: number;
 }
 
@@ -25,13 +27,24 @@ export function* routeResponses(source: TrafficSource): Generator<RouteResponses
     if (blocks.length === 0) continue;
     const counts: ResponseCounts = { statuses: new Map(), durationSum: 0, durationBuckets: [] };
     for (const { responses } of blocks) responses.addTo(counts, row);
+    const total = (outcome: Outcome): number =>
+      blocks.reduce((sum, { responses }) => sum + responses.readOutcome(row, outcome), 0);
     let requests = 0;
-    let serverErrors = 0;
+    let serverErrors = total('brokenOff');
     for (const [status, count] of counts.statuses) {
       requests += count;
       if (status >= '5') serverErrors += count;
     }
     const [route = '', backend = ''] = name.split(' ');
-    yield { route, backend, requests, serverErrors, ...counts };
+    yield {
+      route,
+      backend,
+      requests,
+      serverErrors,
+      responded: total('responded'),
+      unanswered: total('unanswered'),
+      ownErrors: total('ownErrors'),
+      ...counts,
+    };
   }
 }

@@ -43,6 +43,8 @@ export interface ExchangeRecord extends ReceivedRequest {
   /** The endpoint of the last attempt. */
   readonly endpoint: UpstreamEndpoint | undefined;
   readonly attempts: number;
+  /** The client has sent its whole request. */
+  readonly isRequestComplete?: boolean;
   /** The attempts are recorded only if the observer sets `recordsAttempts`. */
   readonly attemptRecords?: readonly AttemptRecord[] | undefined;
   /**

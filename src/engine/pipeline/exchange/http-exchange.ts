@@ -549,6 +549,10 @@ export class HttpExchange implements ExchangeState, InboundExchange {
     });
   }
 
+  get isRequestComplete(): boolean {
+    return this.body.done;
+  }
+
   onRequestAbort(detail: string, cause?: CauseId): void {
     if (this.closed) return;
     this.cause = cause;

@@ -5,6 +5,7 @@ import { addressOf } from '../../pipeline/exchange/attempts/endpoint-names.js';
 import type { UpstreamFailure } from '../../pipeline/exchange/backend/upstream-failure.js';
 import type { ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
 import { type MessageBus, Topic } from '../../base/threads/message-bus.js';
+import { isBrokenOff } from './request-outcome.js';
 
 export interface EndpointFailure extends Pick<UpstreamFailure, 'cause' | 'detail'> {
   /** `status`: the endpoint responds, but only with 5xx. */
@@ -37,7 +38,7 @@ interface Suspect {
   reportedAtMs: number;
 }
 
-/** This many 5xx responses in a row make an endpoint fail. */
+/** This many 5xx or incomplete responses in a row make an endpoint fail. */
 const SERVER_ERRORS = 5;
 /** A failure that lasts is reported again at this interval, so that the main thread knows that it is current. */
 const REPEAT_MS = 5_000;
@@ -70,7 +71,8 @@ export class BackendWatch {
     if (!backend?.upstream || !endpoint) return;
     const event = { backend: backend.upstream.key, endpoint: addressOf(endpoint), failure };
     const suspect = this.#suspect(event.backend, event.endpoint);
-    if (failure.kind === 'status' && ++suspect.serverErrors < SERVER_ERRORS) return;
+    const isServerError = failure.kind === 'status' || failure.kind === 'truncated';
+    if (isServerError && ++suspect.serverErrors < SERVER_ERRORS) return;
     const now = this.#now();
     if (now - suspect.reportedAtMs < REPEAT_MS || !this.#takeReport(now)) return;
     suspect.reportedAtMs = now;
@@ -85,9 +87,7 @@ export class BackendWatch {
   #recordResponse(record: Finished): void {
     const { status, endpoint, grpc } = record;
     const backend = record.backend?.upstream?.key;
-    if (backend === undefined || !endpoint || record.upstreamHeadAt === 0 || record.termination === 'gateway')
-      return;
-    if (record.isAttemptForgotten) return;
+    if (backend === undefined || !endpoint || !isEndpointResponse(record)) return;
     if (status >= 500) this.recordFailure(record, { kind: 'status', detail: `repeated ${status} responses` });
     else if (grpc && isGrpcServerError(grpc.code))
       this.recordFailure(record, {
@@ -129,4 +129,14 @@ export class BackendWatch {
     this.#second = second;
     return ++this.#reports <= MAX_REPORTS_PER_SECOND;
   }
+}
+
+/** A response that was broken off is left out, because its attempt has reported the failure. */
+function isEndpointResponse(record: Finished): boolean {
+  return (
+    record.upstreamHeadAt > 0 &&
+    record.termination !== 'gateway' &&
+    !record.isAttemptForgotten &&
+    !isBrokenOff(record)
+  );
 }

@@ -7,6 +7,7 @@ import { backendMsOf, type ExchangeRecord } from '../../pipeline/exchange/exchan
 import { requestIdOf } from '../../pipeline/exchange/message/request-id.js';
 import { traceIdOf } from '../../pipeline/exchange/trace-parent.js';
 import { fieldText } from '../../../shared/formats/http/field-text.js';
+import { healthStatusOf } from './request-outcome.js';
 import { compileTailFilter, type RequestTest } from './tail-filter.js';
 import { type MessageBus, Topic } from '../../base/threads/message-bus.js';
 
@@ -51,8 +52,10 @@ export class RequestTail {
 
   /** `status` is the one that metrics count the request under. */
   add(record: ExchangeRecord, status: number): void {
+    const healthStatus = healthStatusOf(record, status);
     for (const { stream, tests, describe } of this.#streams)
-      if (tests.every((passes) => passes(record, status))) this.#push(stream, () => describe(record, status));
+      if (tests.every((passes) => passes(record, healthStatus)))
+        this.#push(stream, () => describe(record, status));
   }
 
   /** For a connection or stream that the gateway has closed. It has no host, route or status, so it matches no filter. */
@@ -86,7 +89,7 @@ function entryOf(record: ExchangeRecord, status: number): TailEntry {
     method: cutText(record.originalMethod, 32),
     host: cutText(record.originalAuthority, MAX_TEXT_BYTES),
     path: cutText(fieldText(maskUrl(record.originalPath)), MAX_TEXT_BYTES),
-    status: grpc ? record.status : status,
+    ...statusesOf(record, status),
     durationMs: rounded(record.endedAt - record.startedAt),
     ...correlationOf(record),
     bytes: record.responseBytes,
@@ -99,6 +102,12 @@ function entryOf(record: ExchangeRecord, status: number): TailEntry {
     ...(record.checks?.finding && { waf: record.checks.finding }),
     ...(wouldDeny && { wouldDeny }),
   };
+}
+
+function statusesOf(record: ExchangeRecord, counted: number): Pick<TailEntry, 'status' | 'countsAs'> {
+  const status = record.grpc ? record.status : counted;
+  const countsAs = healthStatusOf(record, counted);
+  return countsAs === status ? { status } : { status, countsAs };
 }
 
 function entryWithUpstream(record: ExchangeRecord, status: number): TailEntry {

@@ -6,7 +6,7 @@ import type { ExchangeRecord } from '../../pipeline/exchange/exchange-record.js'
 import { hostnameOf } from '../../pipeline/exchange/message/heads.js';
 import { requestIdOf } from '../../pipeline/exchange/message/request-id.js';
 
-/** `status` is the one that metrics count the request under. */
+/** `status` is the one that health counts the request under. */
 export type RequestTest = (record: ExchangeRecord, status: number) => boolean;
 
 /** One test for each field that is set. A request must pass all of them. */

@@ -15,6 +15,7 @@ import type { RequestTail } from './request-tail.js';
 import type { RuleWatch } from './rule-watch.js';
 import type { RuleInfo } from '../../pipeline/exchange/route/rule-info.js';
 import { recordOfRejected } from './rejected-request.js';
+import { CLIENT_CLOSED, countedStatusOf, healthStatusOf, outcomeOf } from './request-outcome.js';
 
 /** Gets one line of the access log for each exchange. */
 export interface AccessLog {
@@ -35,13 +36,6 @@ export type CounterRow = readonly [key: string, row: number, ofBackends?: Readon
 
 /** No metric has the bytes of a backend. */
 const NO_BYTES = { received: 0, sent: 0 };
-/** 499 is what many proxies log if the client has disconnected before a response. */
-const CLIENT_CLOSED = 499;
-
-function countedStatusOf({ grpc, status }: ExchangeRecord): number {
-  if (grpc && status === 200) return grpc.httpStatus;
-  return status === 0 ? CLIENT_CLOSED : status;
-}
 
 /** A snippet can choose a backend that the route does not list, and a request can outlast its backend. */
 function pairRowOf(
@@ -166,6 +160,7 @@ export class TrafficObserver implements ExchangeObserver {
     bytes.sent = record.responseBytes;
     const row = this.rowOf(record.context.listener);
     this.#counters.countRequest(row, status, record.endedAt - record.startedAt, bytes);
+    if (healthStatusOf(record, status) !== status) this.#counters.countBrokenOff(row);
     if (record.rule) this.#countRoute(record, record.rule.route, status);
     if (record.cacheResult === '') this.#counters.countUncached();
     else this.#counters.countCacheResult(record.cacheResult, bytes.sent);
@@ -195,10 +190,14 @@ export class TrafficObserver implements ExchangeObserver {
     const counters = this.#counters;
     const durationMs = record.endedAt - record.startedAt;
     counters.countRequest(row, status, durationMs, this.#bytes);
+    const outcome = outcomeOf(record, status);
+    if (outcome === 'brokenOff') counters.countBrokenOff(row);
     if (record.cacheResult !== '') counters.countRouteCacheResult(row, record.cacheResult);
     if (record.grpc) counters.countGrpcStatus(row, record.grpc.code);
     const pair = ofBackends && pairRowOf(ofBackends, record.backend);
-    if (pair !== undefined) counters.responses.count(pair, status, durationMs);
+    if (pair === undefined) return;
+    counters.responses.count(pair, status, durationMs);
+    if (outcome !== undefined) counters.responses.countOutcome(pair, outcome);
   }
 
   onFetchEnd(record: ExchangeRecord, ownStatus: number | undefined): void {
@@ -208,5 +207,7 @@ export class TrafficObserver implements ExchangeObserver {
     const status = ownStatus === undefined ? countedStatusOf(record) : ownStatus || CLIENT_CLOSED;
     const respondedAt = upstreamHeadAt < upstreamStartedAt ? performance.now() : upstreamHeadAt;
     this.#counters.countRequest(row, status, respondedAt - upstreamStartedAt, NO_BYTES);
+    if (ownStatus === undefined && healthStatusOf(record, status) !== status)
+      this.#counters.countBrokenOff(row);
   }
 }

@@ -59,7 +59,7 @@ export interface Problem extends Partial<Pick<ProblemRecord, 'id' | 'field' | 'e
 }
 
 export interface ResponseShare {
-  /** Responses with 5xx, and gRPC calls with an equivalent status. */
+  /** Responses with 5xx or that were broken off, and gRPC calls with an equivalent status. */
   readonly errors: number;
   readonly requests: number;
 }

@@ -30,6 +30,17 @@ describe('backend failures without health checks', () => {
     [first, second] = [0, 1].map(() => new BackendWatch(workerBusOf(main), () => now));
   });
 
+  it('takes a response that was broken off for a server error, not for a success', () => {
+    const breakOff = (): void => {
+      first!.recordFailure(at(1), { kind: 'truncated', detail: 'cut' });
+      first!.record({ ...response(1, 200), termination: 'upstream' });
+    };
+    for (let count = 0; count < 4; count++) breakOff();
+    expect(failing()).to.deep.equal([]);
+    breakOff();
+    expect(failing()).to.deep.equal(['192.0.2.1:1 cut']);
+  });
+
   it('are logged once, and end with a success in any worker', () => {
     for (const watch of [first!, second!, first!]) watch.recordFailure(at(1), REFUSED);
     expect(failing()).to.deep.equal(['192.0.2.1:1 ECONNREFUSED']);

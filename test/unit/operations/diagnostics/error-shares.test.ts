@@ -11,6 +11,14 @@ const pair = (route: string, backend: string, serverErrors: number, requests: nu
   backend,
   serverErrors,
   requests,
+  responded: requests,
+  unanswered: 0,
+  ownErrors: 0,
+});
+const left = (route: string, unanswered: number) => ({
+  ...pair(route, 'b', 0, unanswered),
+  responded: 0,
+  unanswered,
 });
 const marksOf = (pairs: ReturnType<typeof pair>[], known: Problem[] = []) =>
   errorShareProblems(pairs, known).map(({ severity, subject, routes = [] }) =>
@@ -34,6 +42,19 @@ describe('shares of server errors', () => {
       ['error r'],
     ],
     ["the gateway's own errors mark the route", [pair('r', '', 9, 10)], ['error r']],
+    [
+      "the gateway's own errors spare the chosen backend",
+      [{ ...pair('r', 'b', 9, 10), ownErrors: 9 }],
+      ['error r'],
+    ],
+    [
+      "they do not hide the backend's errors",
+      [{ ...pair('r', 'b', 905, 910), ownErrors: 900 }],
+      ['error b r'],
+    ],
+    ['a backend that responds to nobody is a warning', [left('r', 10), left('idle', 0)], ['warning b r']],
+    ['nine clients that gave up say nothing', [left('r', 9)], []],
+    ['long polls of a backend that responds are no problem', [left('r', 900), pair('s', 'b', 0, 1)], []],
   ] as const)
     it(name, () => {
       expect(marksOf([...pairs])).to.deep.equal(marks);
