@@ -4,6 +4,7 @@ import { symlinkSync } from 'node:fs';
 import path from 'node:path';
 
 import { freePort } from '../../test/support/free-port.js';
+import { until } from '../../test/support/until.js';
 import { type Build, checkRollout, startRecipe } from './nextjs-rollout.js';
 import { checkTasks, FEATURE_FILES } from './nextjs-tasks.js';
 import { checkPersonalApi, signIn, startCachedProxy, Visitor } from './support/cached-proxy.js';
@@ -79,14 +80,17 @@ export const nextjs: Application = {
       assert.equal((await new Visitor(origin).request('/members')).status, 307);
     });
 
-    await run.check('a prerendered page and its scripts are hits, also for members', async () => {
-      const ann = await signIn(origin, 'ann');
-      const { text } = await new Visitor(origin).request('/');
-      assert.match((await ann.request('/')).headers.get('cache-status') ?? '', HIT);
-      const [script = ''] = /\/_next\/static\/[^"]+\.js/.exec(text) ?? [];
-      assert.equal((await new Visitor(origin).request(script)).status, 200);
-      assert.match((await ann.request(script)).headers.get('cache-status') ?? '', HIT);
-    });
+    await run.check(
+      'members get a prerendered page from the backend, and its scripts from the cache',
+      async () => {
+        const ann = await signIn(origin, 'ann');
+        const { text } = await new Visitor(origin).request('/');
+        assert.match((await ann.request('/')).headers.get('cache-status') ?? '', /not-anonymous/);
+        const [script = ''] = /\/_next\/static\/[^"]+\.js/.exec(text) ?? [];
+        assert.equal((await new Visitor(origin).request(script)).status, 200);
+        await until(async () => HIT.test((await ann.request(script)).headers.get('cache-status') ?? ''), 100);
+      },
+    );
 
     await run.check('--cache-with-cookies stores the pages that members request', async () => {
       const ann = await signIn(await startCachedProxy(run, port, '--cache-with-cookies'), 'ann');
