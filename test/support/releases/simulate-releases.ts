@@ -114,6 +114,7 @@ class SiteRun implements Outcome {
     const isKept =
       this.site.guide !== undefined && this.release === 'a rolling update' && this.#loaded.has(path);
     const script = await visitor.send(path);
+    if (String(script.headers['cache-status']).includes('; hit')) this.met.add('hit');
     const status = script.headers['content-type'] === 'text/html' ? 404 : script.status;
     this.#check(`a script of ${page}`, { status }, isKept || this.#promisesScriptsOf(page));
     if (status === 200) this.#loaded.add(path);
