@@ -83,7 +83,7 @@ export const engineSection = section(
         'The socket transport: `epoll` (Linux system calls through a native library), `handle` (libuv) or `net` (the documented Node.js API). `auto` uses the first that passes its self-test.',
     }),
     warm_up: value(readDuration, {
-      default: '2s',
+      default: '5s',
       meaning:
         'The longest time that readiness waits for the workers to warm up, at most 50s. `0s` turns the warm-up off.',
     }),
