@@ -233,7 +233,7 @@ function headOf(
   const pseudo = [':method', method, ':scheme', scheme, ':authority', authority, ':path', target];
   // RFC 9110 section 7.6.1: HTTP/1.1 drops these headers, whereas the rules of HTTP/2 would refuse the request.
   const hopByHop = headers.flatMap(([name, value]) =>
-    name === 'connection' ? value.toLowerCase().split(/\s*,\s*/) : [],
+    name === 'connection' ? value.split(',').map((option) => option.trim().toLowerCase()) : [],
   );
   const ordinary = headers.filter(
     ([name, value]) =>
