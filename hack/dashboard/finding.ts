@@ -27,6 +27,8 @@ export function furtherObjects(): readonly object[] {
   return [
     shopFirewall(),
     TENANTS,
+    // The firewall's history keeps the findings of this route from earlier checks, and links to it.
+    httpRoute('guarded', 'guarded.localhost', [rule('all', '/', ['web'])]),
     k8s.manifest('HTTPRoute', 'default/rejected', {
       parentRefs: [{ name: 'demo', sectionName: 'absent' }],
       hostnames: ['news.localhost'],
