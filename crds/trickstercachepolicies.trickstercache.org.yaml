@@ -283,9 +283,9 @@ spec:
                         maxLength: 256
                         type: string
                     authenticated:
-                      description: "How responses to authenticated requests are cached. Private (the default): only if they say
-                        public or s-maxage. PerUser: separately for each user. Shared: once for all
-                        authenticated users."
+                      description: "How responses to authenticated requests are cached. Private (the default): like those to other
+                        personal requests, as bypass.requestCookies says. PerUser: separately for each user.
+                        Shared: once for all authenticated users."
                       type: string
                       enum:
                         - Private

@@ -46,7 +46,7 @@ const key = Type.Optional(
       ),
       authenticated: choice(
         ['Private', 'PerUser', 'Shared'],
-        'How responses to authenticated requests are cached. Private (the default): only if they say public or s-maxage. PerUser: separately for each user. Shared: once for all authenticated users.',
+        'How responses to authenticated requests are cached. Private (the default): like those to other personal requests, as bypass.requestCookies says. PerUser: separately for each user. Shared: once for all authenticated users.',
       ),
       vary: choice(
         ['Honor', 'Ignore'],
