@@ -13,6 +13,7 @@ import { PlainRequestHead } from '../../../src/engine/pipeline/exchange/message/
 import { explainRoute } from '../../../src/engine/pipeline/routing/explain-route.js';
 import { RoutingCompiler, sectionsOf } from '../../../src/engine/pipeline/routing/routing-compiler.js';
 import { loadOptions } from '../../../src/options/parse-options.js';
+import { DEFAULT_LISTENER_SETTINGS } from '../../../src/shared/ir/listener.js';
 import type { HttpRule } from '../../../src/shared/ir/http.js';
 import { servingControllers } from '../../../src/app/translation/translation-settings.js';
 import * as k8s from '../manifests.js';
@@ -77,7 +78,10 @@ export function serverIn(configuration: Translation['configuration'], url: strin
 export class TranslatedManifests {
   readonly translation: Translation;
 
-  constructor(objects: readonly Fields[] | ClusterSnapshot, { allowsPassthrough = false } = {}) {
+  constructor(
+    objects: readonly Fields[] | ClusterSnapshot,
+    { allowsPassthrough = false, hasProxyProtocol = false } = {},
+  ) {
     const cluster = 'Gateway' in objects ? objects : readManifests(objects);
     const { options } = loadOptions(undefined);
     const published = cluster.Service.has('system/edge') && {
@@ -88,8 +92,11 @@ export class TranslatedManifests {
       ...published,
       ingress: { ...options.kubernetes.ingress, allowsPassthrough },
     };
+    const listeners = hasProxyProtocol
+      ? { default: { ...DEFAULT_LISTENER_SETTINGS, proxyProtocol: true } }
+      : options.listeners;
     this.translation = translateSnapshot(
-      servingControllers({ ...options, kubernetes }, [NGINX_CONTROLLER]),
+      servingControllers({ ...options, kubernetes, listeners }, [NGINX_CONTROLLER]),
       cluster,
     );
   }

@@ -101,6 +101,7 @@ export class AddressAssigner {
           ...this.#settings.reservedPorts,
         ].map(({ port }) => port),
         assumesServices: this.#settings.assumesOwnServices === true,
+        hasProxyProtocol: (port) => this.#settings.listenerSettings?.(port).proxyProtocol === true,
         libraries: this.#libraries,
       });
       const fromPools = this.#assignFromPools(pooled, recorded, { ...input, reserved });

@@ -24,6 +24,7 @@ export interface OwnServiceInput {
   readonly usedPorts: readonly number[];
   /** For offline commands: treats each planned Service as if it existed already. */
   readonly assumesServices: boolean;
+  readonly hasProxyProtocol: (port: number) => boolean;
   readonly libraries: Libraries;
 }
 
@@ -67,7 +68,10 @@ export function assignOwnServices(gateways: readonly GatewayNode[], input: OwnSe
   const outcomes = gateways.toSorted(compareAge).map((node): readonly [string, AddressOutcome] => {
     const name = serviceNameOf(node.id);
     const existing = byName.get(name);
-    const template = serviceTemplateOf(node, published, existing);
+    const hasProxyProtocol = listenersOf(node, sets).every(
+      ({ port, protocol }) => protocol !== 'udp' && input.hasProxyProtocol(port),
+    );
+    const template = serviceTemplateOf(node, published, existing, hasProxyProtocol);
     if ('problem' in template) return [node.id, withoutAddress(template.problem)];
     const ports = planServicePorts(node, sets, existing, podPorts);
     const reaches = reachesOf(template.annotations, template.spec);

@@ -32,11 +32,14 @@ export function serviceTemplateOf(
   node: GatewayNode,
   published: Service,
   existing: Service | undefined,
+  hasProxyProtocol: boolean,
 ): ServiceTemplate | { readonly problem: Message } {
   const isInternal = isClusterInternal(node);
   const inherited = isInternal ? {} : inheritedAnnotations(published);
   const own = Object.entries(node.infrastructure.annotations).filter(([key]) => !isDroppedDnsKey(key, node));
-  const spec = isInternal ? clusterIpSpec(node, existing) : loadBalancerSpec(published, existing);
+  const spec = isInternal
+    ? clusterIpSpec(node, existing)
+    : loadBalancerSpec(published, existing, hasProxyProtocol);
   const refused = refusedKeys(own, { annotations: inherited, spec }, node);
   if (refused.length > 0) {
     return {
@@ -100,10 +103,15 @@ function inheritedAnnotations({ metadata }: Service): Readonly<Record<string, st
   );
 }
 
-function loadBalancerSpec({ spec }: Service, existing: Service | undefined): ServiceTemplate['spec'] {
+function loadBalancerSpec(
+  { spec }: Service,
+  existing: Service | undefined,
+  hasProxyProtocol: boolean,
+): ServiceTemplate['spec'] {
   const { loadBalancerSourceRanges } = spec;
-  // A node port needs `Cluster`, which would hide the clients' addresses behind a load balancer.
-  const externalTrafficPolicy = spec.type === 'LoadBalancer' ? spec.externalTrafficPolicy : 'Local';
+  // A node port needs `Cluster`, which hides the clients' addresses behind a load balancer without the PROXY protocol.
+  const isInherited = spec.type === 'LoadBalancer' || hasProxyProtocol;
+  const externalTrafficPolicy = isInherited ? spec.externalTrafficPolicy : 'Local';
   // The API server refuses to change the class of a load balancer.
   const { loadBalancerClass } = existing?.spec.type === 'LoadBalancer' ? existing.spec : spec;
   return {
