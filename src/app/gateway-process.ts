@@ -329,6 +329,8 @@ export class GatewayProcess {
         ...describeGaps(this.#gaps.filter(isReported)).map(apiProblem),
       ],
       loggedHeaders: () => headersIn(Object.values(this.#options$.value.accessLog.fields ?? {}), 'i'),
+      nginxConfigMap: () =>
+        this.#outcome?.cluster.ConfigMap.get(this.#options$.value.kubernetes.ingress.nginxConfigMap ?? ''),
       purger: this.#diskCatchUp,
       tokens: this.#environment.tokens,
       replicas: this.#environment.replicas,

@@ -27,6 +27,7 @@ import { type Handler, ManagementServer } from '../operations/management/managem
 import { purgeAction } from '../operations/management/purge-action.js';
 import { tailHandler } from '../operations/management/tail-handler.js';
 import { NamespaceResponder } from '../operations/namespace-view/namespace-responder.js';
+import type { ConfigMap } from '../control-plane/apis/core/config-map.js';
 import type { QueryResponder } from '../control-plane/queries/query-responder.js';
 import type { ManagementOptions } from '../options/sections/management.js';
 import type { MetricsOptions } from '../options/sections/metrics.js';
@@ -64,6 +65,7 @@ export interface ProcessState extends Pick<ProbeView, 'readiness'>, Pick<Managem
   readonly sourceProblems: () => readonly Problem[];
   /** The request headers that `access_log.fields` names. */
   readonly loggedHeaders: () => readonly string[];
+  readonly nginxConfigMap: () => ConfigMap | undefined;
   readonly purger: CachePurger;
   readonly tokens: TokenReviewer | undefined;
   readonly replicas: Environment['replicas'];
@@ -151,7 +153,11 @@ export async function openManagementPort(
   const sources = { diagnostics, cache, tail, advisor, statuses: state.statuses, served: state.outcome };
   return {
     ...withSampling(server, [history, responses]),
-    responder: new NamespaceResponder({ ...sources, now: () => clock.now() }),
+    responder: new NamespaceResponder({
+      ...sources,
+      nginxConfigMap: state.nginxConfigMap,
+      now: () => clock.now(),
+    }),
   };
 }
 

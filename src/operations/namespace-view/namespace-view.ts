@@ -2,6 +2,8 @@
  * What the users of one namespace may see. Every response to a TricksterQuery is built here, from a list of fields: a field
  * that is added to a report stays hidden until it is listed.
  */
+import type { ConfigMap } from '../../control-plane/apis/core/config-map.js';
+import { isImplied } from '../../control-plane/apis/ingress/implied-names.js';
 import type { HeldStatus } from '../../control-plane/status/status-store.js';
 import { CAUSES } from '../../shared/causes/causes.js';
 import { parseObjectKey } from '../../shared/formats/object-keys.js';
@@ -31,6 +33,8 @@ export interface OperatorView {
   readonly diagnostics: Pick<Diagnostics, 'about' | 'explain' | 'problems'>;
   readonly statuses: () => readonly HeldStatus[];
   readonly cache: CacheView;
+  /** Its settings become part of the access controls of every Ingress. */
+  readonly nginxConfigMap: () => ConfigMap | undefined;
 }
 
 export class NamespaceView {
@@ -70,9 +74,8 @@ export class NamespaceView {
 
   /** Only the namespace's routes are matched, so a URL that they do not match reveals nothing about who serves it. */
   explain(asked: ExplainedRequest): Explanation {
-    // The user chooses the address freely, and could otherwise find the bounds of a shared Gateway's address lists.
-    const seesClient = (key: string): boolean => originOf(key).policy.startsWith(`${this.#namespace}/`);
-    const limited = { ...asked, seesClient };
+    // The user chooses the address freely, and could otherwise find the bounds of another owner's address lists.
+    const limited = { ...asked, seesClient: this.#isOwnControl };
     const {
       request,
       problem,
@@ -155,6 +158,12 @@ export class NamespaceView {
   #isOwn(id: string | undefined): boolean {
     return parseObjectKey(id ?? '').namespace === this.#namespace;
   }
+
+  readonly #isOwnControl = (key: string): boolean => {
+    const [namespace = '', name = ''] = originOf(key).policy.split('/');
+    if (namespace !== this.#namespace) return false;
+    return !isImplied({ namespace, name }) || !mayListAddresses(this.#all.nginxConfigMap());
+  };
 
   readonly #mask = (text: string): string => this.#names.mask(text);
 
@@ -311,6 +320,13 @@ export class NamespaceView {
     const details = defined({ exclusion, problem: problem && this.#names.guard(problem) });
     return { id, policy: this.#mask(policy), result, matches, ...details };
   }
+}
+
+/** A snippet can list addresses in many ways, such as with `geo`. */
+function mayListAddresses(configMap: ConfigMap | undefined): boolean {
+  return Object.entries(configMap?.data ?? {}).some(
+    ([key, value]) => /-(?:source-range|cidrs|snippet)$/.test(key) && value.trim() !== '',
+  );
 }
 
 /** They repeat the user's URL, so masking them would confirm the names that it guesses. */
