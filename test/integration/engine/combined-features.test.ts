@@ -25,9 +25,10 @@ const ROUTES = Array.from({ length: 2 ** FEATURES.length }, (_, bits) => ({
   ) as Features,
 }));
 const STRANGER = '192.0.2.1';
+const PAGE = '/own/page';
 
 /** `own` differs by user, although the backend calls it public. `members` refuses strangers. */
-const PATHS = ['/app.js', '/no-cache.css', '/own.js', '/members/own.css', '/own/page'];
+const PATHS = ['/app.js', '/no-cache.css', '/own.js', '/members/own.css', PAGE];
 const TYPES: Record<string, string> = { js: 'text/javascript', css: 'text/css' };
 
 const visit = fc.record({
@@ -53,6 +54,7 @@ interface Visit {
 
 interface Content {
   backend: string;
+  port: number;
   version: number;
   url: string;
   owner: string;
@@ -64,7 +66,7 @@ function userOf(headers: IncomingMessage['headers']) {
 
 class Site {
   gateway = new TestGateway();
-  main!: Backend;
+  main: Backend[] = [];
   standby!: Backend;
   closedPort = 0;
   isLogged = false;
@@ -72,6 +74,9 @@ class Site {
   outage: string | undefined;
   /** The session cookie of each user on each route. */
   sessions = new Map<string, string>();
+  /** The endpoint that has served each session since the last outage. */
+  pinned = new Map<string, number>();
+  pinnedVisits = 0;
   seenIds = new Set<unknown>();
   visits = 0;
   hitsOfUsers = new Set<Route>();
@@ -79,7 +84,7 @@ class Site {
   async start(isLogged: boolean) {
     this.isLogged = isLogged;
     this.closedPort = await freePort();
-    this.main = await Backend.start(this.respond.bind(this, 'main'));
+    this.main = await Promise.all([1, 2].map(() => Backend.start(this.respond.bind(this, 'main'))));
     this.standby = await Backend.start(this.respond.bind(this, 'standby'));
     await this.gateway.start({
       objects: ({ http }) => this.objects(http),
@@ -94,11 +99,10 @@ class Site {
 
   async stop() {
     await this.gateway.stop();
-    this.main.stop();
-    this.standby.stop();
+    for (const backend of [...this.main, this.standby]) backend.stop();
   }
 
-  respond(backend: string, { url = '', headers }: IncomingMessage, response: ServerResponse) {
+  respond(backend: string, { url = '', headers, socket }: IncomingMessage, response: ServerResponse) {
     const user = userOf(headers);
     if (url.includes('members') && user === '') return void response.writeHead(403).end();
     response.writeHead(200, {
@@ -108,12 +112,15 @@ class Site {
       ...(headers['x-request-id'] && { 'x-request-id': headers['x-request-id'] }),
     });
     const version = backend === 'main' ? this.version : 0;
-    response.end(JSON.stringify({ backend, version, url, owner: url.includes('own') ? user : '' }));
+    // An asset has the same bytes at every endpoint.
+    const port = url === PAGE ? socket.localPort : 0;
+    response.end(JSON.stringify({ backend, port, version, url, owner: url.includes('own') ? user : '' }));
   }
 
   objects(port: number) {
     const at = (one: number) => [{ address: '127.0.0.1', port: one }];
-    const endpoints = at(this.outage === 'refusing' ? this.closedPort : this.main.port);
+    const endpoints =
+      this.outage === 'refusing' ? at(this.closedPort) : this.main.flatMap((one) => at(one.port));
     const [, ...slices] = serviceOf('main', this.outage === 'no endpoints' ? [] : endpoints);
     const annotations = { 'trickstercache.org/version': String(this.version) };
     const password = `{SHA}${hash('sha1', 'secret', 'base64')}`;
@@ -132,6 +139,7 @@ class Site {
   async change(event: string) {
     if (event === 'rollout') this.version++;
     this.outage = event === 'rollout' || event === 'recovery' ? undefined : event;
+    if (this.outage) this.pinned.clear();
     await this.gateway.edit(this.objects(this.gateway.ports.http));
   }
 
@@ -168,6 +176,8 @@ class Site {
     const content = JSON.parse(response.body) as Content;
     expect(content, about).to.include({ url: path, owner: path.includes('own') ? user : '' });
     this.checkOrigin(route, content, about);
+    if (route.has.sessions && user && path === PAGE && !this.outage)
+      this.checkSession(`${route.name} ${user}`, content, about);
     this.checkId(id, response.headers['x-request-id'], about);
   }
 
@@ -184,6 +194,13 @@ class Site {
       expect(version, about).to.equal(this.version);
   }
 
+  checkSession(jar: string, { port }: Content, about: string) {
+    expect(this.sessions.has(jar), about).to.equal(true);
+    if (this.pinned.has(jar)) this.pinnedVisits++;
+    expect(port, about).to.equal(this.pinned.get(jar) ?? port);
+    this.pinned.set(jar, port);
+  }
+
   /** The backend echoes the ID, and no response may have that of another request. */
   checkId(sent: string | undefined, received: unknown, about: string) {
     if (sent !== undefined && received !== undefined) expect(received, about).to.equal(sent);
@@ -193,8 +210,10 @@ class Site {
     this.seenIds.add(received);
   }
 
-  repeatsAt(backend: Backend) {
-    return backend.requests.filter(({ headers }) => String(headers['x-forwarded-for']).startsWith(STRANGER));
+  repeatsAt(backends: Backend[]) {
+    return backends
+      .flatMap(({ requests }) => requests)
+      .filter(({ headers }) => String(headers['x-forwarded-for']).startsWith(STRANGER));
   }
 
   async detections() {
@@ -235,11 +254,13 @@ describe("the cache's repeat, combined with failover, sessions, detect mode, log
       await site.start(isLogged);
       try {
         // Every history ends with an asset that a user requests from the standby, and then from a new version.
+        // Her session must outlast the repeats of that asset.
+        const page = [{ path: PAGE, user: 'ann', hasOwnId: false, times: 2 }];
         const asset = [{ path: '/app.js', user: 'ann', hasOwnId: false, times: 4 }];
         const end: [Visit[], string][] = [
           [[], 'refusing'],
           [asset, 'rollout'],
-          [asset, 'recovery'],
+          [[...page, ...asset, ...page], 'recovery'],
         ];
         for (const [visits, event] of [...steps, ...end]) {
           for (const one of visits.flatMap((each) => Array<Visit>(each.times).fill(each)))
@@ -250,12 +271,13 @@ describe("the cache's repeat, combined with failover, sessions, detect mode, log
         // Workers report their counts with a delay.
         await until(async () => (await site.detections()) >= site.visits / 2, 200);
         expect(await site.detections(), 'a repeat is no client').to.equal(site.visits / 2);
-        for (const backend of [site.main, site.standby]) {
-          const repeats = site.repeatsAt(backend);
+        for (const backends of [site.main, [site.standby]]) {
+          const repeats = site.repeatsAt(backends);
           expect(repeats).not.to.deep.equal([]);
           for (const { headers } of repeats)
             expect(headers).not.to.have.any.keys('cookie', 'authorization', 'x-user');
         }
+        expect(site.pinnedVisits).to.be.above(0);
         const withHits = FEATURES.filter((feature) => [...site.hitsOfUsers].some(({ has }) => has[feature]));
         expect(withHits).to.deep.equal(FEATURES);
       } finally {
