@@ -31,7 +31,8 @@ install_by_ingress_nginx_guide() (
   take_over
 )
 
-# The changelog's steps for every installation. None of its other entries asks these installations for an edit.
+# The changelog's steps for every installation. The edits of its other entries are for a cloud's load balancer, which the
+# test cluster does not have, or for settings that these installations do not use.
 upgrade() {
   eval "$(printed docs/guides/upgrade.md 'Check the cluster')"
   eval "$(printed docs/guides/upgrade.md 'See what changes') || [ \$? = 1 ]" >/dev/null
