@@ -61,6 +61,7 @@ for (const isStrict of [false, true])
     const mistyped = at('mistyped', '/', '{enable-cors: true, cors-allow-origin: app.test}');
     const slashed = at('slashed', '/', '{enable-cors: true, cors-allow-origin: "https://app.test/"}');
     const pathed = at('pathed', '/', '{enable-cors: true, cors-allow-origin: "https://app.test/shop"}');
+    const variable = at('variable', '/', '{enable-cors: true, cors-allow-origin: $http_origin}');
     const opaque = at('opaque', '/', '{enable-cors: true, cors-allow-origin: "null", cors-max-age: 0}');
     const ports = [
       withPort('target', { port: 81, targetPort: 80 }),
@@ -278,6 +279,12 @@ for (const isStrict of [false, true])
       const { body, headers } = await login.sendRequest();
       expect([body, headers['www-authenticate']]).to.deep.equal(['page', 'Basic realm="app"']);
       expect(await forbidden.sendRequest()).to.include({ status: 403, body: 'page' });
+    });
+
+    it('allow every origin, without credentials, if cors-allow-origin is $http_origin', async () => {
+      const { headers } = await variable.sendRequest('/', { headers: { origin: 'https://app.test' } });
+      expect(headers['access-control-allow-origin']).to.equal('*');
+      expect(headers).not.to.have.property('access-control-allow-credentials');
     });
 
     it('allow only the origin of a cors-allow-origin with a final slash, and none with a path', async () => {

@@ -75,7 +75,8 @@ export function readCors(annotations: AnnotationReader): IngressFeatures {
 function readOrigins(annotations: AnnotationReader): readonly string[] {
   const name = 'cors-allow-origin';
   const text = annotations.text(name);
-  if (text === undefined) return ['*'];
+  // That variable is a common way to allow every origin, and ingress-nginx responds to it with `*`.
+  if (text === undefined || text === '$http_origin') return ['*'];
   if (annotations.list(name)?.some((one) => ORIGIN.test(one)))
     return [...new Set(listOf(annotations, name, ORIGIN, '').map((one) => one.replace(/\/$/, '')))];
   annotations.refuse(
