@@ -232,6 +232,14 @@ describe('the verdict of migrate --report', function () {
     expect(await report(both)).to.contain('0 needs action');
   });
 
+  it('differs where an address list applies to a host with passthrough', async () => {
+    const annotations = { 'ssl-passthrough': 'true', 'whitelist-source-range': '10.0.0.0/8' };
+    expect(await report([{ annotations }], {}, { ssl_passthrough: true }))
+      .to.contain('1 differs')
+      .and.to.contain('keeps the address lists');
+    expect(await report([{ annotations }])).to.contain('1 unchanged');
+  });
+
   it('needs action for a wildcard certificate of another namespace', async () => {
     const wildcard = { host: '*.shop.test', secretName: 'wildcard' };
     expect(await report([wildcard, { namespace: 'blog' }])).to.match(

@@ -91,6 +91,12 @@ const RULES: readonly Rule[] = [
     message: 'needs a host with the path / in ingress-nginx: add both',
   },
   {
+    annotation: 'ssl-passthrough',
+    applies: (_value, { features }) => features.passesTls === true && features.traffic?.ipACL !== undefined,
+    message:
+      'keeps the address lists of the host, which ingress-nginx skips: check that they admit your clients',
+  },
+  {
     annotation: 'upstream-hash-by',
     applies: (value) => /\$\{?uri\b/.test(value),
     message: 'includes the query in $uri, unlike in ingress-nginx',
