@@ -19,7 +19,7 @@ proxy_read_timeout: concepts/timeouts-and-retries
 add_header: guides/routing
 force https: guides/routing
 custom 404 page: guides/error-pages
-maintenance page: guides/error-pages
+maintenance page: guides/maintenance
 client_max_body_size: guides/rate-limits
 dry run: guides/detect-mode
 rate limiting: guides/rate-limits
