@@ -8,7 +8,7 @@ check() {
   if ("$1"); then passed=$((passed + 1)); echo "ok   $1"; else failed=$((failed + 1)); echo "FAIL $1"; fi
 }
 
-checksums() { cd build/release && [ "$(sha256sum --check SHA256SUMS | grep -c ': OK$')" = 13 ]; }
+checksums() { cd build/release && [ "$(sha256sum --check SHA256SUMS | sed 's/: OK$//' | sort)" = "$(ls | grep -vx SHA256SUMS | sort)" ]; }
 chart() { "${HELM:-$(hack/install-tool.sh helm3)}" lint --strict --quiet build/release/trickster-gateway-chart-*.tgz; }
 package() { tar -tzf build/release/trickster-gateway-[0-9]*.tgz | grep -x package/dist/src/main.js >/dev/null; }
 sbom() {
