@@ -36,6 +36,8 @@ interface Served {
   readonly run: string;
   readonly report: readonly string[];
   readonly actual: Outcomes;
+  /** Whether the request must also pass the guards of another rule than its own. */
+  readonly hasSimilarRule: (port: number, request: Probe) => boolean;
 }
 
 const SEED = Number(process.env['STRESS_SEED'] ?? 1);
@@ -46,6 +48,7 @@ const API_PORT = 9099;
 const COMPARED_HEADERS = ['authorization', 'x-user', 'x-role', 'x-tenant', 'x-forwarded-prefix'];
 const OTHER_RULE =
   /takes requests that Traefik sends to|hides .* get 404|no longer matches paths|other clients get 403/;
+const SIMILAR_PATHS = /access controls also cover paths/;
 /** A TCP or TLS listener refuses a client by closing its connection. */
 const NO_RESPONSE: TestResponse = { status: 0, headers: {}, body: '' };
 const [, , traefik = 'traefik', kubeconfig] = process.argv;
@@ -254,7 +257,7 @@ async function switchesServices(): Promise<boolean> {
 function judge(
   site: Site,
   expected: Outcomes,
-  { run, report, actual }: Served,
+  { run, report, actual, hasSimilarRule }: Served,
   line?: RegExp,
 ): { readonly hasPassed: boolean; readonly results: readonly Result[] } {
   const lines = report
@@ -270,7 +273,8 @@ function judge(
     if (!needed) return 'same';
     const isReported = line
       ? report.some((text) => line.test(text))
-      : needed instanceof RegExp && needed.test(lines);
+      : (needed instanceof RegExp && needed.test(lines)) ||
+        (isGuarded(before, after) && hasSimilarRule(site.port, one) && SIMILAR_PATHS.test(lines));
     if (needed === 'exposed' || !isReported)
       faults.push(
         `${needed === 'exposed' ? 'exposed' : 'not reported'}: ${JSON.stringify({ ...one, tls: undefined, before, after })}`,
@@ -284,6 +288,12 @@ function judge(
       `FAIL site ${site.name} of seed ${String(SEED)} in the run ${run}, ${String(faults.length)} requests\n${[...faults.slice(0, 2), ...site.objects.map((one) => JSON.stringify([one['metadata'], one['spec']]))].join('\n')}\n`,
     );
   return { hasPassed: faults.length === 0, results };
+}
+
+/** A further guard refuses or redirects a request, or changes its headers. It never selects another backend or URL. */
+function isGuarded(before: Outcome, after: Outcome): boolean {
+  if (after.backend === undefined) return after.status >= 300 && after.status < 500;
+  return after.backend === before.backend && after.url === before.url;
 }
 
 function explanationOfRequest({ isUnusual, repeats }: Probe): RegExp | undefined {
@@ -445,6 +455,8 @@ async function probeConverted(
 ): Promise<Served> {
   const { startGateway } = await import('../support/start-gateway.js');
   const { OUR_CLASS } = await import('../support/translation/manifests.js');
+  const { diagnosticsOfFiles } = await import('../../src/app/translation/diagnostics-of-files.js');
+  const { parseExplainedRequest } = await import('../../src/operations/management/explained-request.js');
   // As with `kubectl apply`, a later object replaces one with the same name.
   const documents = outputs.flatMap((one) => parseAllDocuments(one.text));
   const paths = [['kind'], ['metadata', 'namespace'], ['metadata', 'name']];
@@ -462,8 +474,21 @@ async function probeConverted(
     config: { listeners, kubernetes: { defaults: { addressing: 'shared' } } },
   });
   const actual = await probe(sites);
+  const diagnostics = diagnosticsOfFiles(gateway.outcome);
   await gateway.stop();
-  return { run, report: report.split('\n'), actual };
+  const hasSimilarRule = (
+    port: number,
+    { host, path, method = 'GET', headers = {}, isSecure }: Probe,
+  ): boolean => {
+    const request = parseExplainedRequest({
+      method,
+      url: `${isSecure ? 'https' : 'http'}://${host.replace(/:\d+$/, '')}:${String(port)}${path}`,
+      headers: Object.entries({ host, ...headers }).map(([name, value]) => `${name}: ${String(value)}`),
+    });
+    const answers = 'mistake' in request ? [] : diagnostics.explain(request)?.answers;
+    return answers?.some(({ otherReadings }) => otherReadings !== undefined) === true;
+  };
+  return { run, report: report.split('\n'), actual, hasSimilarRule };
 }
 
 /** `portOf` returns where the port of a site leads. A proxy in front has its own. */

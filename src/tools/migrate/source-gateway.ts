@@ -7,6 +7,8 @@ import { ENVOY_GROUP, type Workspace } from './conversion.js';
 export type Implementation = 'Traefik' | 'Envoy Gateway';
 
 const SEVERAL_DENIALS = 'a request that several access controls deny may get the status of another of them';
+const SIMILAR_PATHS =
+  'access controls also cover paths that differ in case or a final slash, and /admin/x.php of a protected /admin if a rule for .php serves it: to keep such a path open, give it its own rule';
 
 export const LOST_DEFAULTS: Readonly<Record<Implementation, readonly string[]>> = {
   Traefik: [
@@ -16,6 +18,7 @@ export const LOST_DEFAULTS: Readonly<Record<Implementation, readonly string[]>> 
     'a backend has 5 s instead of 30 s to accept a connection, and a client connection is kept for 75 s instead of 180 s',
     'response headers of a Middleware are also set on the responses of earlier Middlewares',
     SEVERAL_DENIALS,
+    SIMILAR_PATHS,
   ],
   'Envoy Gateway': [
     'requests have no timeout of 15 s: set timeouts.request',
@@ -24,6 +27,7 @@ export const LOST_DEFAULTS: Readonly<Record<Implementation, readonly string[]>> 
     'headers with an underscore in their name are not refused: set nginx.dropUnderscoreHeaders to remove them',
     'backends get no X-Request-Id or X-Envoy-External-Address: if one trusts them, set them with requestRewriter',
     SEVERAL_DENIALS,
+    SIMILAR_PATHS,
   ],
 };
 
