@@ -116,7 +116,8 @@ is_recorded() { kubectl -n trickster-gateway get configmap trickster-gateway-hos
 # The pods see another namespace's claim to a hostname before its owner and the record are back.
 restore_record() {
   cd "$STATE"
-  claim() { kubectl -n "$1" create ingress blog --class trickster --rule 'blog.example.com/*=origin:80'; }
+  class=$(k get ingress shop -o jsonpath='{.spec.ingressClassName}')
+  claim() { kubectl -n "$1" create ingress blog --class "$class" --rule 'blog.example.com/*=origin:80'; }
   kubectl create namespace rival
   kubectl -n rival create service clusterip origin --tcp 80
   claim "$NAMESPACE"
