@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 
 import { freePort } from '../../test/support/free-port.js';
+import { until } from '../../test/support/until.js';
 import { checkDocuments, checkSite } from './express-tasks.js';
 import { checkPersonalApi, signIn, startCachedProxy, Visitor } from './support/cached-proxy.js';
 import { installNpm } from './support/packages.js';
@@ -53,8 +54,9 @@ export const express: Application = {
       backendPort: port,
       pages: ['/about', '/assets/app.css', '/plain/app.css'],
       startGateway: (counted) => startCachedProxy(run, counted),
-      // Express gives only `/assets` a lifetime. The others are revalidated.
-      leastHitRatio: 30,
+      // Express gives only `/assets` a lifetime. The others are revalidated, so a third is the most. The first visitors
+      // and the gateway's own request reach the backend until that file is verified.
+      leastHitRatio: 25,
     });
     await checkPersonalApi(run, origin);
     await checkSite(run, port);
@@ -90,10 +92,11 @@ export const express: Application = {
       assert.equal((await ann.request('/api/me', { 'if-none-match': etag })).status, 304);
     });
 
-    await run.check('a public file is a hit, also for users with a session', async () => {
-      await new Visitor(origin).request('/assets/app.css');
-      const { headers } = await (await signIn(origin, 'bob')).request('/assets/app.css');
-      assert.match(headers.get('cache-status') ?? '', /; hit|; collapsed/);
+    await run.check('a public file becomes a hit for users with a session, once it is verified', async () => {
+      const bob = await signIn(origin, 'bob');
+      const cacheStatus = async () =>
+        (await bob.request('/assets/app.css')).headers.get('cache-status') ?? '';
+      await until(async () => (await cacheStatus()).includes('; hit'), 100);
     });
 
     await run.check('concurrent revalidations of one file all succeed', async () => {
