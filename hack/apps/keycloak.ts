@@ -173,8 +173,11 @@ async function checkSettings(run: TestRun, site: Site): Promise<void> {
     assert.match(await textAfterLogin('bob', { clientSecret: undefined }), /502[^]*method was none/);
   });
   await run.check('an unverified address does not meet an email requirement', async () => {
-    const requiredClaims = [{ claim: 'email', values: ['bob@example.com'] }];
-    assert.match(await textAfterLogin('bob', { requiredClaims }), /403[^]*email_verified is false/);
+    const requiredClaims = [{ claim: 'email', values: ['cyd@example.com'] }];
+    assert.match(await textAfterLogin('cyd', { requiredClaims }), /403[^]*email_verified is false/);
+  });
+  await run.check('the backend does not get an unverified address', async () => {
+    assert.match(await textAfterLogin('cyd', {}), /^(?!.*cyd@example).*"host"/);
   });
 }
 
@@ -262,8 +265,9 @@ class Site {
       groups: [{ name: 'staff', realmRoles: ['staff'] }, ...MANY_GROUPS.map((name) => ({ name }))],
     });
     for (const client of clientsOf(gateway)) await realm.admin('POST', '/clients', client);
-    await realm.addUser('ann', { groups: ['staff', ...MANY_GROUPS] });
-    await realm.addUser('bob', { groups: ['staff'] });
+    await realm.addUser('ann', { groups: ['staff', ...MANY_GROUPS], emailVerified: true });
+    await realm.addUser('bob', { groups: ['staff'], emailVerified: true });
+    await realm.addUser('cyd', { groups: ['staff'], emailVerified: false });
     await realm.addUser('eve');
     const site = new Site(run, gateway, realm, await gateway.launchChromium());
     await once(site.#backend.listen(0, '127.0.0.1'), 'listening');
