@@ -29,8 +29,9 @@ export const limits: Application = {
     const backendPort = await serveHttp(run, serveGallery);
     const gateway = await Gateway.create(run);
     const browser = await gateway.launchChromium();
+    // A limit in detect mode refuses nothing.
     const examples = MANUAL.flatMap(codeBlocks).filter(
-      ({ language, text }) => language === 'yaml' && LIMIT.test(text),
+      ({ language, text }) => language === 'yaml' && LIMIT.test(text) && !text.includes('mode: detect'),
     );
     assert.ok(examples.length > 0, 'the manual has no example of a limit');
     for (const example of examples)
