@@ -84,6 +84,14 @@ const { metafile } = await build({
   },
 });
 
+// The chunk of a CommonJS module has only a default export, although Node.js also finds its named ones.
+for (const [file, { imports }] of Object.entries(metafile.inputs))
+  for (const { kind, path: target } of imports)
+    if (kind === 'dynamic-import' && metafile.inputs[target]?.format === 'cjs')
+      throw new Error(
+        `${file} has import() of the CommonJS module ${target}: load it through a module with a static import`,
+      );
+
 const libraries = new Set(
   Object.keys(metafile.inputs).flatMap((file) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(file) ?? []),
 );

@@ -1,5 +1,3 @@
-import { globalAgent } from 'node:https';
-
 import { messageOf } from '../../shared/util/errors.js';
 import { parseRecord } from '../../shared/util/is-record.js';
 import { AcmeError } from './acme-error.js';
@@ -46,10 +44,8 @@ export async function sendToCa(
     ...(body !== undefined && { 'content-type': 'application/jose+json' }),
   };
   // Most configurations obtain no certificate, so the library loads on first use.
-  const { Agent, EnvHttpProxyAgent } = await import('undici');
-  // Node sets `proxyEnv` for NODE_USE_ENV_PROXY and --use-env-proxy.
-  const Dispatcher = globalAgent.options.proxyEnv ? EnvHttpProxyAgent : Agent;
-  const client = new Dispatcher({ connect: { ca } });
+  const { createDispatcher } = await import('./acme-dispatcher.js');
+  const client = createDispatcher(ca);
   try {
     const signal = AbortSignal.any([stopped, timeout]);
     const response = await client.request({
