@@ -15,6 +15,7 @@ const GENERATED = new Set([
   'deployment.kubernetes.io/revision',
   'deprecated.daemonset.template.generation',
   'generation',
+  'healthCheckNodePort',
   'kubectl.kubernetes.io/last-applied-configuration',
   'kubectl.kubernetes.io/restartedAt',
   'nodePort',
