@@ -210,13 +210,17 @@ async function compareClients(over: string, connect: typeof connectAs, ingressPo
   }
 }
 
+/** A Gateway without a policy sends no names, nor does Node's server. A policy sends them in its own format. */
+function comparesNames({ needsCurrentOpenSsl }: CertificateCase, verifier: Verifier): boolean {
+  return verifier !== 'Gateway' && verifier !== 'caFrom' && needsCurrentOpenSsl !== true;
+}
+
 function compare(one: CertificateCase, verifier: Verifier, over: string, actual: string): void {
   const title = `${['proxy-ssl', 'BackendTLSPolicy'].includes(verifier) ? 'backend' : 'client'}: ${one.title}`;
   const ofNginx = expected.get(title);
   const row = rowOf(one, verifier, over);
   const isSameVerdict = (actual === REFUSED) === (ofNginx === REFUSED);
-  // A Gateway without a policy sends no names, and a policy sends them in its own format.
-  const isSame = verifier === 'Gateway' || verifier === 'caFrom' ? isSameVerdict : actual === ofNginx;
+  const isSame = comparesNames(one, verifier) ? actual === ofNginx : isSameVerdict;
   const isRight = row === undefined ? isSame : !isSameVerdict && REFERENCE.includes(`| ${row}`);
   compared++;
   if (process.env['VERBOSE'] === '1') console.log(`${title}, ${verifier} over ${over}: ${actual}`);
