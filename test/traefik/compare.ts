@@ -48,7 +48,7 @@ const API_PORT = 9099;
 const COMPARED_HEADERS = ['authorization', 'x-user', 'x-role', 'x-tenant', 'x-forwarded-prefix'];
 const OTHER_RULE =
   /takes requests that Traefik sends to|hides .* get 404|no longer matches paths|other clients get 403/;
-const SIMILAR_PATHS = /access controls also cover paths/;
+const SIMILAR_PATHS = 'access controls also cover paths';
 /** A TCP or TLS listener refuses a client by closing its connection. */
 const NO_RESPONSE: TestResponse = { status: 0, headers: {}, body: '' };
 const [, , traefik = 'traefik', kubeconfig] = process.argv;
@@ -266,6 +266,8 @@ function judge(
   const served = site.probes.filter((one) => expected.get(one)?.backend !== undefined).length;
   if (served !== (site.served ?? served))
     throw new Error(`Traefik served ${String(served)} requests of ${site.name}`);
+  const isReportedGuard = (one: Probe, before: Outcome, after: Outcome): boolean =>
+    isGuarded(before, after) && hasSimilarRule(site.port, one) && lines.includes(SIMILAR_PATHS);
   const faults: string[] = [];
   const results = site.probes.map((one): Result => {
     const [before = { status: 0 }, after = { status: 0 }] = [expected.get(one), actual.get(one)];
@@ -273,8 +275,7 @@ function judge(
     if (!needed) return 'same';
     const isReported = line
       ? report.some((text) => line.test(text))
-      : (needed instanceof RegExp && needed.test(lines)) ||
-        (isGuarded(before, after) && hasSimilarRule(site.port, one) && SIMILAR_PATHS.test(lines));
+      : (needed instanceof RegExp && needed.test(lines)) || isReportedGuard(one, before, after);
     if (needed === 'exposed' || !isReported)
       faults.push(
         `${needed === 'exposed' ? 'exposed' : 'not reported'}: ${JSON.stringify({ ...one, tls: undefined, before, after })}`,
