@@ -1,5 +1,5 @@
 # syntax=docker/dockerfile:1
-FROM node:24.24.0-trixie-slim AS build
+FROM node:26.15.1-trixie-slim AS build
 WORKDIR /src
 COPY package.json package-lock.json .npmrc ./
 RUN npm ci --ignore-scripts
@@ -15,7 +15,7 @@ ARG CORE_RULE_SET=
 COPY hack/image/fetch-rule-set.mjs hack/image/
 RUN node hack/image/fetch-rule-set.mjs coreruleset "$CORE_RULE_SET"
 
-FROM node:24.24.0-trixie-slim
+FROM node:26.15.1-trixie-slim
 # `make publish-image` adds the repository and the commit.
 LABEL org.opencontainers.image.title="trickster-gateway" \
   org.opencontainers.image.description="A Kubernetes Gateway API and Ingress controller with a built-in caching proxy" \

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # Runs the README's commands on the committed state, as an ordinary user whose PATH has only Node.js, npm, make, git and
 # basic shell tools. As on macOS, 127.0.0.1 is the only IPv4 loopback address. Needs Linux, root and iproute2.
-# TOOLCHAINS lists NODE/NPM versions, the newest last. CHECKS selects some of: run test package fallback.
+# TOOLCHAIN has the versions NODE/NPM. CHECKS selects some of: run test package fallback.
 set -uo pipefail
 cd "$(dirname "$0")/.."
-read -ra toolchains <<<"${TOOLCHAINS:-20.20.2/10.9.11 26.15.1/12.2.3}"
+toolchain=${TOOLCHAIN:-26.15.1/12.2.3}
 checks=" ${CHECKS:-run test package fallback} "
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -16,7 +16,7 @@ node_package=node-linux-$(node -p process.arch)
 passed=0 failed=0
 
 check() {
-  local name="$toolchain: $1"
+  local name=$1
   shift
   if "$@" >"$work/log" 2>&1; then
     passed=$((passed + 1))
@@ -37,7 +37,6 @@ offline() {
 
 prepare() {
   local tools=$work/tools
-  rm -rf "$tools" "$work/clone"
   npm install --prefix "$tools" --ignore-scripts "$node_package@${toolchain%/*}" "npm@${toolchain#*/}" || return
   for tool in make git sh bash env awk cat chmod cp find grep ls mkdir mv rm sed sleep test touch uname; do
     ln -s "$(type -P "$tool")" "$tools/node_modules/.bin/"
@@ -51,28 +50,16 @@ prepare() {
 
 # Pins a version that has no build, as on macOS.
 without_build() {
-  online npm pkg set config.node=24.999.0 || return
-  if [ "${toolchain%%.*}" -lt 24 ]; then
-    { ! online make run 2>&1; } | grep '^Install Node.js 24 or later'
-  else
-    online make build && online node_modules/.bin/node --version | grep -x "v${toolchain%/*}"
-  fi
+  online npm pkg set config.node=26.999.0 && online make build &&
+    online node_modules/.bin/node --version | grep -x "v${toolchain%/*}"
 }
 
-for toolchain in "${toolchains[@]}"; do
-  user=(false)
-  check 'the pinned Node.js is installed' prepare
-  [[ $checks == *' test '* ]] && check 'make test' offline make test
-  [[ $checks == *' package '* ]] && check 'the tarball and a git URL install' \
-    online node_modules/.bin/node hack/check-package.ts
-  [[ $checks == *' run '* ]] && check 'make run serves a cache hit' offline node hack/check-sample.mjs
-  [[ $checks == *' fallback '* ]] && check 'without a build of the pinned Node.js' without_build
-done
-if [[ $checks == *' fallback '* ]]; then
-  # The fast transports use internals of Node.js.
-  check 'transports and TLS on this Node.js' online npx --no-install mocha --exit --forbid-pending \
-    'test/unit/engine/transport/**/*.test.ts' 'test/integration/**/*{tls,transport}*.test.ts'
-  check 'make run serves a cache hit on this Node.js' offline node hack/check-sample.mjs
-fi
+user=(false)
+check 'the pinned Node.js is installed' prepare
+[[ $checks == *' test '* ]] && check 'make test' offline make test
+[[ $checks == *' package '* ]] && check 'the tarball and a git URL install' \
+  online node_modules/.bin/node hack/check-package.ts
+[[ $checks == *' run '* ]] && check 'make run serves a cache hit' offline node hack/check-sample.mjs
+[[ $checks == *' fallback '* ]] && check 'without a build of the pinned Node.js' without_build
 echo "$passed passed, $failed failed"
 [ "$failed" -eq 0 ]

@@ -1,4 +1,4 @@
-/** Follows the README: `make run`, two requests, and `status` through the alias. Runs on Node.js 20 or later. */
+/** Follows the README: `make run`, two requests, and `status` through the alias. */
 import { match } from 'node:assert';
 import { execFileSync, spawn } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';

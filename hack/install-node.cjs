@@ -1,7 +1,6 @@
 /**
  * Provides `node_modules/.bin/node`: the version that package.json pins, or else the running Node.js if it is recent
  * enough. A dependency cannot do this: npm 12 skips its install script, and a platform without a build would fail `npm ci`.
- * This file runs on the Node.js of the PATH, from version 20.
  */
 const { spawnSync } = require('node:child_process');
 const { mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync } = require('node:fs');

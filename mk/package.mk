@@ -7,7 +7,7 @@ check-package: install ## install the package from a file and from git, and get 
 	@npx --no-install tsx hack/check-package.ts
 
 .PHONY: check-platforms
-check-platforms: ## the README's commands as an ordinary user, with the oldest and newest Node.js and npm; needs root
+check-platforms: ## the README's commands as an ordinary user, with the newest npm; needs root
 	@hack/check-platforms.sh
 
 .PHONY: image

@@ -37,7 +37,7 @@ jobs:
     timeout-minutes: 150
     # The parts install Debian's packages, and create network and mount namespaces as root.
     container:
-      image: node:24.24.0-bookworm
+      image: node:26.15.1-bookworm
       options: --privileged --init --shm-size=2g
     env:
       PARTS: ${{ matrix.group }}
@@ -93,7 +93,7 @@ jobs:
       - uses: actions/checkout@v7
         with: { persist-credentials: false }
       - uses: actions/setup-node@v7
-        with: { node-version: '^24.24.0', package-manager-cache: false }
+        with: { node-version: '^26.15.1', package-manager-cache: false }
       - name: make run
         run: node hack/check-sample.mjs
       # Like a user's machine, these lack Redis and the firewall. The job above allows no skip.

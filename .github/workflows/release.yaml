@@ -43,7 +43,7 @@ jobs:
       - uses: actions/checkout@v7
         with: { persist-credentials: false }
       - uses: actions/setup-node@v7
-        with: { node-version: '^24.24.0', package-manager-cache: false }
+        with: { node-version: '^26.15.1', package-manager-cache: false }
       - uses: actions/setup-go@v6
         with: { go-version-file: hack/cluster/go.mod, cache: false }
       - run: sudo hack/install-packages.sh
@@ -96,7 +96,7 @@ jobs:
       - uses: actions/checkout@v7
         with: { persist-credentials: false }
       - uses: actions/setup-node@v7
-        with: { node-version: '^24.24.0', package-manager-cache: false }
+        with: { node-version: '^26.15.1', package-manager-cache: false }
       - run: make site
         env:
           SITE_URL: ${{ steps.pages.outputs.base_url }}

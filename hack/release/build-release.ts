@@ -136,7 +136,7 @@ function packagePlugin(downloadUrl: string): void {
       version: `v${version}`,
       shortDescription: 'Inspect trickster-gateway and purge its cache',
       description: 'Shows the problems, routes, requests and cache of all replicas of trickster-gateway.',
-      caveats: 'This plugin needs Node.js 24 or later on your PATH.',
+      caveats: 'This plugin needs Node.js 26 or later on your PATH.',
       platforms: [platform],
     },
   };

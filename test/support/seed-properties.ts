@@ -1,4 +1,4 @@
 /** Properties get the same cases in every run, so a result belongs to a commit. `STRESS_SEED` gives others. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 fc.configureGlobal({ seed: Number(process.env['STRESS_SEED'] ?? '1') });

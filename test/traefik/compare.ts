@@ -76,7 +76,7 @@ async function compare(config: string): Promise<number> {
   const { generateSites, infrastructureOf, BACKENDS, TRAEFIK_CRDS, INGRESS_PORT } =
     await import('./sites.js');
   const { generateIngressRouteSites, CRD_CLASS } = await import('./ingress-route-sites.js');
-  const [others, ofCrds] = [generateSites(SEED, SITES), generateIngressRouteSites(SEED, SITES)];
+  const [others, ofCrds] = [await generateSites(SEED, SITES), await generateIngressRouteSites(SEED, SITES)];
   const sites = [...others, ...ofCrds];
   await startBackends();
   await mustRun(['kubectl', 'apply', '--server-side', '-k', 'crds']);
@@ -143,7 +143,7 @@ async function compareSharedHosts(config: string): Promise<readonly boolean[]> {
   const { BACKENDS } = await import('./sites.js');
   const { generateSharedTraefiks } = await import('./shared-host-sites.js');
   const verdicts: boolean[] = [];
-  for (const { name, ports, args, objects, sites } of generateSharedTraefiks(SEED, SITES)) {
+  for (const { name, ports, args, objects, sites } of await generateSharedTraefiks(SEED, SITES)) {
     await create(objects);
     const { stop } = await startTraefik(args, ['@kubernetescrd', '@kubernetes']);
     const expected = await probe(sites);

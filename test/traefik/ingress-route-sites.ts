@@ -1,6 +1,6 @@
 /** Seeded IngressRoutes whose rules overlap, and fixed ones for TLS and TCP. Each site has an entry point of its own. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type { Fields } from '../support/app/migrated-site.js';
 import { selfSigned } from '../support/certificates.js';
@@ -113,8 +113,8 @@ const backend = (index: number, more: Fields = {}): Fields => ({
 });
 const entryPointOf = (port: number): Fields => ({ entryPoints: [`port-${String(port)}`] });
 
-export function generateIngressRouteSites(seed: number, count: number): readonly Site[] {
-  const sites = fc.sample(fc.array(router, { minLength: 3, maxLength: 6 }), { seed, numRuns: count });
+export async function generateIngressRouteSites(seed: number, count: number): Promise<readonly Site[]> {
+  const sites = await fc.sample(fc.array(router, { minLength: 3, maxLength: 6 }), { seed, numRuns: count });
   return [
     ...sites.map((routers, index): Site => {
       const [name, port] = [`g${String(index)}`, FIRST_PORT + index];

@@ -1,6 +1,6 @@
 /** Seeded Ingresses and IngressRoutes on the same hosts, behind Traefiks whose entry points redirect, add TLS or restrict access. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type { Fields } from '../support/app/migrated-site.js';
 import { traefikDeployment, traefikService } from '../support/app/traefik-objects.js';
@@ -55,11 +55,11 @@ const GUARDED_PATH = [
 const traefik = (kind: string, name: string, spec: Fields): Fields =>
   k8s.manifest(`${kind} traefik.io/v1alpha1`, `apps/${name}`, spec);
 
-export function generateSharedTraefiks(seed: number, count: number): readonly SharedTraefik[] {
+export function generateSharedTraefiks(seed: number, count: number): Promise<readonly SharedTraefik[]> {
   const perTraefik = Math.ceil(count / Object.keys(SETTINGS).length);
-  return Object.entries(SETTINGS).map(([name, settings], index) => {
+  const traefiks = Object.entries(SETTINGS).map(async ([name, settings], index) => {
     const ports = { web: FIRST_PORT + 2 * index, websecure: FIRST_PORT + 2 * index + 1 };
-    const generated = fc.sample(fc.array(router, { minLength: 3, maxLength: 6 }), {
+    const generated = await fc.sample(fc.array(router, { minLength: 3, maxLength: 6 }), {
       seed: seed * 10 + index,
       numRuns: perTraefik,
     });
@@ -98,6 +98,7 @@ export function generateSharedTraefiks(seed: number, count: number): readonly Sh
     ];
     return { name, ports, args, objects, sites };
   });
+  return Promise.all(traefiks);
 }
 
 function matchOf({ host, path, pathType }: Router, site: string): string {

@@ -1,6 +1,6 @@
 /** Seeded routes, Ingresses and Middlewares, and the requests that probe them. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { type Fields, HTPASSWD, ANN } from '../support/app/migrated-site.js';
 import type { TestRequest } from '../support/send-request.js';
@@ -154,14 +154,16 @@ const ingresses = fc.array(
   { minLength: 1, maxLength: 3 },
 );
 
-export function generateSites(seed: number, count: number): readonly Site[] {
-  const sample = <T>(arbitrary: fc.Arbitrary<T>): readonly T[] =>
+export async function generateSites(seed: number, count: number): Promise<readonly Site[]> {
+  const sample = <T>(arbitrary: fc.Arbitrary<T>): Promise<readonly T[]> =>
     fc.sample(arbitrary, { seed, numRuns: count });
   // Routes without a hostname would compete with those of other sites, so these sites have a port each.
   return [
-    ...sample(competingRoutes).map((routes, index) => routeSite(`r${String(index)}`, 9101 + index, routes)),
-    ...sample(longChains).map((routes, index) => routeSite(`c${String(index)}`, 9100, routes)),
-    ...sample(ingresses).map((specs, index) => ingressSite(`i${String(index)}`, specs)),
+    ...(await sample(competingRoutes)).map((routes, index) =>
+      routeSite(`r${String(index)}`, 9101 + index, routes),
+    ),
+    ...(await sample(longChains)).map((routes, index) => routeSite(`c${String(index)}`, 9100, routes)),
+    ...(await sample(ingresses)).map((specs, index) => ingressSite(`i${String(index)}`, specs)),
   ];
 }
 

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decodeJwt } from 'jose';
 
 import {
@@ -152,7 +152,7 @@ describeOverProtocols('the cache behind access controls', function (protocol) {
   it('gives no client a response that it would not get without the cache', async () => {
     let [run, hits] = [0, 0];
     await fc.assert(
-      fc.asyncProperty(scenarios, async ({ method: [name, { credentials }], mode, control, sequence }) => {
+      fc.property(scenarios, async ({ method: [name, { credentials }], mode, control, sequence }) => {
         const query = `?run=${run++}&control=${encodeURIComponent(control)}`;
         const compare = async ({
           user,

@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import { unescape } from 'node:querystring';
 
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { AccessFixture, BASIC, passwordOf } from '../../support/access/access-fixture.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
@@ -132,7 +132,7 @@ describeOverProtocols('encoded and unnormalized forms of a protected path', func
   it('never reach a decoding backend, or come from the cache, without passing the guard', async () => {
     let guarded = 0;
     await fc.assert(
-      fc.asyncProperty(requests, async ({ guard, ...request }) => {
+      fc.property(requests, async ({ guard, ...request }) => {
         const host = `${guard}.test`;
         const allowed = await fixture.send({ ...request, host, isDirect: false, headers: credentials });
         if (PASSABLE.includes(guard)) expect(allowed.status).to.be.oneOf([200, 400]);

@@ -26,7 +26,7 @@ const GRPC = {
 describe('protocol behavior of a running gateway', function () {
   this.timeout(60_000);
   const streams: ServerHttp2Stream[] = [];
-  const grpcBackend = createHttp2Server().on('stream', (stream) => {
+  const grpcBackend = createHttp2Server().on('stream', (stream: ServerHttp2Stream) => {
     streams.push(stream);
     stream.on('error', () => undefined).respond({ ':status': 200, 'content-type': 'application/grpc' });
     stream.resume().write('first');

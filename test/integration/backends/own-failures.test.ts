@@ -1,5 +1,10 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
-import { connect as connectHttp2, createServer as createHttp2Server } from 'node:http2';
+import {
+  connect as connectHttp2,
+  createServer as createHttp2Server,
+  type IncomingHttpHeaders,
+  type ServerHttp2Stream,
+} from 'node:http2';
 import type { Server } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 
@@ -51,12 +56,15 @@ describe('what counts against an endpoint [extended]', () => {
 
   const http2Pod = (pod: string, enableConnectProtocol = false): Promise<Endpoint> =>
     listen(
-      createHttp2Server({ settings: { enableConnectProtocol } }).on('stream', (stream, headers) => {
-        stream.on('error', () => undefined).resume();
-        if (headers[':path'] === '/hold') return;
-        stream.respond({ ':status': 200 });
-        stream.end(pod);
-      }),
+      createHttp2Server({ settings: { enableConnectProtocol } }).on(
+        'stream',
+        (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => {
+          stream.on('error', () => undefined).resume();
+          if (headers[':path'] === '/hold') return;
+          stream.respond({ ':status': 200 });
+          stream.end(pod);
+        },
+      ),
     );
 
   const send = (name: string, options: Partial<SiteRequest> = {}) =>

@@ -1,5 +1,11 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { connect, createServer, type IncomingHttpHeaders, type OutgoingHttpHeaders } from 'node:http2';
+import {
+  connect,
+  createServer,
+  type IncomingHttpHeaders,
+  type OutgoingHttpHeaders,
+  type ServerHttp2Stream,
+} from 'node:http2';
 import { resolve } from 'node:path';
 
 import { expect } from 'chai';
@@ -66,7 +72,7 @@ const CASES: Readonly<Record<string, Case>> = {
 describe('the outcome of a gRPC call', function () {
   this.timeout(120_000);
   const gateway = new ObservedGateway();
-  const origin = createServer().on('stream', (stream, headers) => {
+  const origin = createServer().on('stream', (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => {
     const route = String(headers[':path']).slice('/test.Service/'.length) as keyof typeof ROUTES;
     const [head, status] = [{ 'content-type': 'application/grpc' }, { 'grpc-status': ROUTES[route].code }];
     stream.on('error', () => undefined).resume();
@@ -81,15 +87,18 @@ describe('the outcome of a gRPC call', function () {
     });
     stream.end(Buffer.alloc(5));
   });
-  const caseOrigin = createServer().on('stream', (stream, headers) => {
-    const { head, staysOpen } = CASES[String(headers[':path']).slice('/test.Service/'.length)] ?? {};
-    stream.on('error', () => undefined).resume();
-    if (head)
-      stream.respond(
-        { ':status': head[0], 'content-type': 'application/grpc', 'grpc-status': head[1] },
-        { endStream: !staysOpen },
-      );
-  });
+  const caseOrigin = createServer().on(
+    'stream',
+    (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => {
+      const { head, staysOpen } = CASES[String(headers[':path']).slice('/test.Service/'.length)] ?? {};
+      stream.on('error', () => undefined).resume();
+      if (head)
+        stream.respond(
+          { ':status': head[0], 'content-type': 'application/grpc', 'grpc-status': head[1] },
+          { endStream: !staysOpen },
+        );
+    },
+  );
   let port = 0;
 
   async function call(route: string, changed: OutgoingHttpHeaders = {}): Promise<unknown> {

@@ -1,6 +1,6 @@
 /** Mutates one setting at a time, serves both versions, and requires a finding wherever a response differs. */
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type { Diff } from '../../../src/tools/diff/finding.js';
 import { diffOf } from '../../support/diff.js';
@@ -60,11 +60,13 @@ const version = fc.record(
     NAMES.map((name) => [name, fc.oneof(fc.constant(0), fc.nat(SETTINGS[name].length - 1))]),
   ),
 ) as fc.Arbitrary<Version>;
-const cases = fc.sample(fc.tuple(version, fc.nat(5)), CASES).map(([before, step], number) => {
-  const name = NAMES[number % NAMES.length]!;
-  const { length } = SETTINGS[name];
-  return [before, { ...before, [name]: (before[name] + 1 + (step % (length - 1))) % length }];
-});
+const cases = (await fc.sample(fc.tuple(version, fc.nat(5)), { numRuns: CASES })).map(
+  ([before, step], number) => {
+    const name = NAMES[number % NAMES.length]!;
+    const { length } = SETTINGS[name];
+    return [before, { ...before, [name]: (before[name] + 1 + (step % (length - 1))) % length }];
+  },
+);
 
 function objectsOf(chosen: Version, number: number): object[] {
   const pick = <N extends Name>(name: N): (typeof SETTINGS)[N][number] => SETTINGS[name][chosen[name]];

@@ -1,6 +1,6 @@
 /** Compares `diff` with two running gateways. Each generated case has a listener and a domain of its own. */
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type { Diff, Finding } from '../../../src/tools/diff/finding.js';
 import { diffOf } from '../../support/diff.js';
@@ -100,11 +100,13 @@ function covers({ subject, paths }: Finding, host: string, path: string): boolea
   );
 }
 
+const cases = (await fc.sample(change, { numRuns: CASES })).map(({ routes, edit, added }) => [
+  routes,
+  [...routes.with(0, { ...routes[0]!, ...edit }), ...added],
+]);
+
 describe('diff, compared with the running engine', function () {
   this.timeout(120_000);
-  const cases = fc
-    .sample(change, CASES)
-    .map(({ routes, edit, added }) => [routes, [...routes.with(0, { ...routes[0]!, ...edit }), ...added]]);
   const services = ['one', 'two'].map(
     (name) => new FixtureService(name, [({ url = '' }, response) => response.end(`${name} ${url}`)]),
   );
@@ -182,9 +184,9 @@ describe('diff, compared with the running engine', function () {
 
   it('has a finding for every random request that they treat differently', async () => {
     let different = 0;
-    for (const [index, { host: label, path, query, ...options }] of fc
-      .sample(request, CASES * 25)
-      .entries()) {
+    for (const [index, { host: label, path, query, ...options }] of (
+      await fc.sample(request, { numRuns: CASES * 25 })
+    ).entries()) {
       const host = `${label}.c${index % CASES}.test`;
       if (!(await differs(host, path + query, options))) continue;
       different++;

@@ -1,6 +1,6 @@
 /** Generates requests, and compares what `explain` says with what the running gateway does. */
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type { ExplainedResponse, Explanation } from '../../../src/operations/management/api/routes.js';
 import { explainCommand } from '../../../src/tools/cli/explain-command.js';
@@ -219,7 +219,7 @@ describe('explain, for generated requests', function () {
 
   it('says what the gateway does', async () => {
     const seen = new Map<string, number>();
-    for (const request of fc.sample(requests, { seed: SEED, numRuns: ROUNDS })) {
+    for (const request of await fc.sample(requests, { seed: SEED, numRuns: ROUNDS })) {
       const outcome = await compare(request);
       seen.set(outcome, (seen.get(outcome) ?? 0) + 1);
     }

@@ -40,7 +40,7 @@ describe('trickster-gateway', function () {
 
   it('reports its version', () => {
     expect(run('version')).to.include({ status: 0, error: '' });
-    expect(run('version').out).to.match(/^trickster-gateway \d+\.\d+\.\d+\S* \(Node v24\S+, OpenSSL 3\./);
+    expect(run('version').out).to.match(/^trickster-gateway \d+\.\d+\.\d+\S* \(Node v26\S+, OpenSSL 3\./);
   });
 
   it('reads standard input, in the encoding of PowerShell too', () => {

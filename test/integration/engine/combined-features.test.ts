@@ -6,7 +6,7 @@ import { hash } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { gatewayOf, routeOf, serviceOf } from '../../support/app/endpoint-sites.js';
 import { freePort } from '../../support/free-port.js';
@@ -42,6 +42,7 @@ const history = fc.array(fc.tuple(fc.array(visit, { minLength: 4, maxLength: 6 }
   minLength: 5,
   maxLength: 5,
 });
+const histories = await fc.sample(history, { numRuns: 2 });
 
 type Route = (typeof ROUTES)[number];
 
@@ -246,7 +247,7 @@ function objectsOfRoute({ name, has }: Route) {
 describe("the cache's repeat, combined with failover, sessions, detect mode, logins and rollouts [extended]", function () {
   this.timeout(600_000);
 
-  for (const [index, steps] of fc.sample(history, 2).entries()) {
+  for (const [index, steps] of histories.entries()) {
     const isLogged = index === 0;
 
     it(`gives each visitor the right response, ${isLogged ? 'with' : 'without'} request IDs`, async () => {

@@ -416,7 +416,7 @@ describeWithHttp3('HTTP/3 through a data plane', function () {
     port = await freePort();
     Object.defineProperty(process.versions, 'openssl', { value: '3.5.9' });
     try {
-      expect(loadQuic).to.throw(/has OpenSSL 3\.5\.9\. Use .*Node\.js 24\.24/);
+      expect(loadQuic).to.throw(/has OpenSSL 3\.5\.9\. Use .*Node\.js 26\.15/);
       await serve();
       expect(await altSvcOf('a.test')).to.equal(undefined);
     } finally {

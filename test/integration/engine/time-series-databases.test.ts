@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type { ProviderName } from '../../../src/shared/ir/cache-policy.js';
 import { CachingPool } from '../../support/engine/caching-pool.js';
@@ -102,7 +102,7 @@ for (const { provider, model, path, parametersOf } of SUBJECTS) {
     it('serves any windows as the database alone would', async () => {
       let stored = 0;
       await fc.assert(
-        fc.asyncProperty(windows, async (requests) => {
+        fc.property(windows, async (requests) => {
           for (const { back, length, step, fill, isNow } of requests) {
             const to = Math.floor(Date.now() / 1000) - (isNow ? 0 : back);
             const window = { from: to - length, to, step, fill };

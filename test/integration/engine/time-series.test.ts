@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { CachingPool } from '../../support/engine/caching-pool.js';
 import { modelResponse, modelPrometheus } from '../../support/engine/model-prometheus.js';
@@ -58,7 +58,7 @@ describe('time series', function () {
       isNow: fc.boolean(),
     });
     await fc.assert(
-      fc.asyncProperty(fc.array(window, { minLength: 3, maxLength: 8 }), async (windows) => {
+      fc.property(fc.array(window, { minLength: 3, maxLength: 8 }), async (windows) => {
         for (const { query, from, points, step, phase, isPost, isNow } of windows) {
           const now = Math.floor(Date.now() / 1000 / step) * step;
           const start = (isNow ? now - points * step : Math.floor((THEN + from * 15) / step) * step) + phase;

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { stringify } from 'yaml';
 
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
@@ -76,7 +76,7 @@ describe('the cache directives of snippets', function () {
     for (const { ingress, event } of cases) {
       let hits = 0;
       await fc.assert(
-        fc.asyncProperty(fc.array(visit, { minLength: 6, maxLength: 8 }), async (visits) => {
+        fc.property(fc.array(visit, { minLength: 6, maxLength: 8 }), async (visits) => {
           const query = `?run=${run++}`;
           const check = async ({ user, path }: (typeof visits)[number]): Promise<void> => {
             const headers = user === undefined ? {} : { cookie: `JSESSIONID=${user}` };

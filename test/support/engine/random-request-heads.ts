@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 const mostly = (good: readonly string[], bad: readonly string[]): fc.Arbitrary<string> =>
   fc.oneof(

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseAllDocuments } from 'yaml';
 
 import { parseObject } from '../../../src/control-plane/apis/validate.js';
@@ -64,7 +64,7 @@ function translateWith(input: string): ReturnType<typeof translate> {
 }
 
 const SEEDS = [
-  ...fc.sample(annotations, { seed: 1, numRuns: 50 }),
+  ...(await fc.sample(annotations, { seed: 1, numRuns: 50 })),
   ...annotationsInManifests(),
   ...Object.values(SNIPPET_CASES).map(({ server = '', location = '' }) => ({
     'server-snippet': server,

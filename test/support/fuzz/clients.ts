@@ -1,7 +1,7 @@
 /** The bytes of a client, through the whole server connection of each protocol. */
 import assert from 'node:assert/strict';
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { CLIENT_PREFACE } from '../../../src/engine/base/http/preface.js';
 import { Http1Server } from '../../../src/engine/protocols/http1/http1-server.js';
@@ -37,7 +37,7 @@ const SPLIT = 'the requests depend on how the bytes are split';
 const LIMITS = { maxLength: 64_000, maxMs: 250 };
 const { wheel } = manualWheel();
 
-const HEADS = fc.sample(requestHeads, { seed: 1, numRuns: 150 });
+const HEADS = await fc.sample(requestHeads, { seed: 1, numRuns: 150 });
 
 const post = (...more: readonly Field[]): readonly Field[] => [
   [':method', 'POST'],

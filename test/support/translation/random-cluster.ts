@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { keyOf } from '../../../src/control-plane/apis/meta.js';
 import type { AnyObject } from '../../../src/control-plane/apis/objects.js';

@@ -1,7 +1,7 @@
 import { globSync, readFileSync } from 'node:fs';
 
 import { type TSchema, TypeGuard } from '@sinclair/typebox';
-import Ajv from 'ajv';
+import { Ajv } from 'ajv';
 import { expect } from 'chai';
 import { parse, parseAllDocuments } from 'yaml';
 
@@ -64,7 +64,7 @@ function choicesIn(problems: readonly string[]): readonly string[] {
 }
 
 describe('the JSON schemas', () => {
-  const ajv = new Ajv({ unicode: true, allErrors: true, jsonPointers: true });
+  const ajv = new Ajv({ allErrors: true, strict: false });
 
   before(() => {
     for (const [name, schema] of jsonSchemas()) ajv.addSchema(schema, name);
@@ -100,7 +100,7 @@ describe('the JSON schemas', () => {
   function rejectedKeys(configuration: unknown): readonly string[] {
     void ajv.validate('configuration.json', configuration);
     const errors = (ajv.errors ?? []).filter(({ keyword }) => keyword === 'anyOf');
-    return errors.map(({ dataPath }) => dataPath.slice(1).replaceAll('/', '.'));
+    return errors.map(({ instancePath }) => instancePath.slice(1).replaceAll('/', '.'));
   }
 
   it('reject no value of the configuration file that the program accepts [extended]', () => {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { defaultCacheBytes } from '../../../src/options/default-sizes.js';
 import {
@@ -119,8 +119,8 @@ describe('the memory estimate with a firewall', () => {
     expect(guide).to.include(`${firewall} MiB in a pod with 2 GiB and four cores`);
   });
 
-  it('never starts more workers than without it', () => {
-    fc.assert(
+  it('never starts more workers than without it', async () => {
+    await fc.assert(
       fc.property(site, (given) => {
         const start = (demand: MemoryDemand): number => workersToStart(demand, given.limitMib * MIB, engine);
         expect(start(demandOf(given))).to.be.within(1, start(withoutFirewall(demandOf(given))));
@@ -129,8 +129,8 @@ describe('the memory estimate with a firewall', () => {
     );
   });
 
-  it('recommends a limit that also fits the further inspectors which that limit allows', () => {
-    fc.assert(
+  it('recommends a limit that also fits the further inspectors which that limit allows', async () => {
+    await fc.assert(
       fc.property(site, (given) => {
         const shortage = findMemoryShortage(demandOf(given), given.limitMib * MIB);
         fc.pre(shortage !== undefined);

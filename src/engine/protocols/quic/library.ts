@@ -95,7 +95,7 @@ export function loadQuic(): QuicLibrary {
   if (compareVersions(version, OLDEST_OPENSSL) < 0)
     throw new Error(
       `QUIC needs the security fixes of OpenSSL ${OLDEST_OPENSSL}, and Node.js ${process.version} has OpenSSL ${version}. ` +
-        'Use the current image, or Node.js 24.24 or later.',
+        'Use the current image, or Node.js 26.15 or later.',
     );
   if (loaded) return loaded;
   const openssl = loadOpenSsl();

@@ -149,9 +149,9 @@ function requestAsync(
   });
 }
 
-/** Rejects while the thread is not running. Before Node.js 24.6, only the time of the whole process is known. */
-async function cpuMsOf(worker: Partial<Pick<Worker, 'cpuUsage'>>): Promise<number> {
-  return ((await worker.cpuUsage?.()) ?? process.cpuUsage()).user / 1000;
+/** Rejects while the thread is not running. */
+async function cpuMsOf(worker: Worker): Promise<number> {
+  return (await worker.cpuUsage()).user / 1000;
 }
 
 /** Undefined after `limitMs` of both real and CPU time, so that a throttled container rejects no valid filter. */

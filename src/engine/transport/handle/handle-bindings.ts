@@ -1,5 +1,5 @@
 /**
- * The types of libuv's handles as `process.binding` exposes them on Node 24. If Node removes or changes them,
+ * The types of libuv's handles as `process.binding` exposes them on Node 26. If Node removes or changes them,
  * {@link loadBindings} reports it and the `net` transport is used instead.
  */
 import { lazy } from '../../../shared/util/lazy.js';

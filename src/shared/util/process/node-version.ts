@@ -1,5 +1,5 @@
 /** Must match `engines` in package.json. */
-export const OLDEST_NODE = 24;
+export const OLDEST_NODE = 26;
 
 /** The error message if this Node version is unsupported, otherwise undefined. */
 export function nodeVersionProblem(version: string): string | undefined {

@@ -53,7 +53,7 @@ for (const { name, secure, handle } of [
       const faults: unknown[] = [];
       bench = new Http2Bench(handle ? new HandleTransport((fault) => faults.push(fault.error)) : undefined);
       server = secure ? http2.createSecureServer(identity) : http2.createServer();
-      server.on('stream', (stream, headers) => {
+      server.on('stream', (stream: http2.ServerHttp2Stream, headers: http2.IncomingHttpHeaders) => {
         stream.on('error', () => undefined);
         onStream(stream, headers);
       });

@@ -37,7 +37,7 @@ describe('WebSocket over HTTP/2 (RFC 8441)', () => {
   });
 
   it('relays both directions, also what the client sends before the response, and half-closes', async () => {
-    server.on('stream', (stream, headers) => {
+    server.on('stream', (stream: http2.ServerHttp2Stream, headers: http2.IncomingHttpHeaders) => {
       expect(headers).to.include({ ':method': 'CONNECT', ':protocol': 'websocket', ':path': '/chat' });
       expect(headers['sec-websocket-key']).to.equal(undefined);
       stream.respond({ ':status': 200 });
@@ -58,7 +58,7 @@ describe('WebSocket over HTTP/2 (RFC 8441)', () => {
   });
 
   it('relays a response that refuses the tunnel as an ordinary response', async () => {
-    server.on('stream', (stream) => {
+    server.on('stream', (stream: http2.ServerHttp2Stream) => {
       stream.respond({ ':status': 403 });
       stream.end('no');
     });

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { createServer as createHttp2Server } from 'node:http2';
+import { createServer as createHttp2Server, type ServerHttp2Stream } from 'node:http2';
 import { createServer, type Server } from 'node:net';
 import { createSecureContext, createServer as createTlsServer } from 'node:tls';
 import { expect } from 'chai';
@@ -258,7 +258,7 @@ describe('HTTP/2 backend connection', () => {
   for (const maxConcurrentStreams of [100, 7]) {
     it(`begins 480 responses that do not end, with ${String(maxConcurrentStreams)} on a connection`, async () => {
       const events = createHttp2Server({ settings: { maxConcurrentStreams } });
-      events.on('stream', (stream) => {
+      events.on('stream', (stream: ServerHttp2Stream) => {
         stream.on('error', () => undefined);
         stream.respond({ ':status': 200, 'content-type': 'text/event-stream' });
         stream.write('data: 1');
@@ -274,7 +274,7 @@ describe('HTTP/2 backend connection', () => {
   }
 
   it('lets requests with large headers wait until the backend reads them', async () => {
-    const backend = createHttp2Server({ maxSessionMemory: 100 }).on('stream', (stream) => {
+    const backend = createHttp2Server({ maxSessionMemory: 100 }).on('stream', (stream: ServerHttp2Stream) => {
       stream.respond({ ':status': 204 }, { endStream: true });
     });
     await once(backend.listen(0, '127.0.0.1'), 'listening');

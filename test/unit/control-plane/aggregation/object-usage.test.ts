@@ -1,7 +1,7 @@
 import { deepStrictEqual } from 'node:assert';
 
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { ObjectUsage } from '../../../../src/control-plane/aggregation/object-usage.js';
 import type { AnyObject } from '../../../../src/control-plane/apis/objects.js';
@@ -46,14 +46,14 @@ const foreignClass = (name: string): AnyObject =>
 describe('a change beside another controller', function () {
   this.timeout(60_000 + RUNS * 1_000);
 
-  it('is skipped only if a full translation and the record of hostnames stay the same', () => {
+  it('is skipped only if a full translation and the record of hostnames stay the same', async () => {
     let skippedRoutes = 0;
     for (let seed = 0; seed < RUNS; seed++) {
       const objects = new Map(healthyCluster());
       for (const name of [['lab'], ['pooled'], ['lab', 'pooled']][seed % 3]!)
         objects.set(`GatewayClass//${name}`, foreignClass(name));
       const usage = select(objects.values());
-      for (const { key, object } of fc.sample(arbitraryChange(), { seed, numRuns: 60 })) {
+      for (const { key, object } of await fc.sample(arbitraryChange(), { seed, numRuns: 60 })) {
         const before = new Map(objects);
         if (object) objects.set(key, object);
         else objects.delete(key);

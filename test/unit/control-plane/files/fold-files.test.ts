@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import {
   clusterOf,
@@ -218,9 +218,9 @@ spec: {targetRefs: [{kind: HTTPRoute, name: ${target}}], ipACL: {allow: ${networ
       leaving: fc.boolean(),
     });
 
-    it('gives the same result as a full scan', function () {
+    it('gives the same result as a full scan', async function () {
       this.timeout(60_000);
-      fc.assert(
+      await fc.assert(
         fc.property(fc.array(fc.array(edit, { maxLength: 2 }), { maxLength: 12 }), (passes) => {
           const files = new Map<string, FileReading>();
           let state = NO_FILES;

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { FileReader } from '../../../../src/control-plane/files/file-reader.js';
 import { foldFiles, NO_FILES } from '../../../../src/control-plane/files/fold-files.js';
@@ -45,9 +45,9 @@ function keysOf({ objects, derived }: FilesState): readonly string[] {
 }
 
 describe('files that are followed', () => {
-  it('report what a look at everything finds', () => {
+  it('report what a look at everything finds', async () => {
     const step = fc.record({ name: fc.constantFrom(...names), isThere: fc.boolean(), label: fc.nat(3) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 15 }), (steps) => {
         const folder = new TemporaryDirectory();
         const reader = new FileReader([folder.path], { graceMs: 0 });

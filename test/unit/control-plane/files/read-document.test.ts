@@ -2,7 +2,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { readDocument } from '../../../../src/control-plane/files/read-document.js';
 import * as k8s from '../../../support/manifests.js';
@@ -57,11 +57,11 @@ const TOKENS = [
 ];
 
 describe('readDocument', () => {
-  it('never throws and always has a line for what it reports', () => {
+  it('never throws and always has a line for what it reports', async () => {
     const text = fc.array(fc.oneof(fc.constantFrom(...TOKENS), fc.string({ maxLength: 5 })), {
       maxLength: 20,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(text, fc.constantFrom('\n', ' ', ''), (tokens, joint) => {
         const reading = readDocument(tokens.join(joint));
         for (const { line } of reading.problems) expect(line).to.be.a('number').that.is.at.least(1);

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseAllDocuments } from 'yaml';
 
 import { splitDocuments } from '../../../../src/control-plane/files/split-documents.js';
@@ -30,9 +30,9 @@ describe('splitDocuments', () => {
     });
   }
 
-  it('loses nothing and moves nothing', () => {
+  it('loses nothing and moves nothing', async () => {
     const line = fc.constantFrom('---', '--- # x', 'a: 1', '# c', '', '  b: 2', '%YAML 1.2');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(line), (lines) => {
         const parts = splitDocuments(lines.join('\n'));
         expect(parts.map(({ text }) => text).join('\n')).to.equal(lines.join('\n'));
@@ -47,9 +47,9 @@ describe('splitDocuments', () => {
     );
   });
 
-  it('gives the documents that the whole text has', () => {
+  it('gives the documents that the whole text has', async () => {
     const document = fc.record({ a: fc.integer(), b: fc.array(fc.constantFrom('x', '--- y', '- z', '#')) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(document, { minLength: 1 }), (documents) => {
         const text = documents.map((one) => JSON.stringify(one, undefined, 1)).join('\n---\n');
         const values = splitDocuments(text).flatMap((part) =>

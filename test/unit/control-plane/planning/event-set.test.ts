@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { EventSet, inOrder } from '../../../../src/control-plane/planning/event-set.js';
 import { type PlannedEvent, warning } from '../../../../src/control-plane/planning/events.js';
@@ -9,12 +9,12 @@ function eventOf(nth: number, uid = 'first'): PlannedEvent {
 }
 
 describe('planning/event-set', () => {
-  it('has what its sources report now, in order and once, and so has a set that follows it', () => {
+  it('has what its sources report now, in order and once, and so has a set that follows it', async () => {
     const output = fc.array(
       fc.nat(600).map((nth) => eventOf(nth)),
       { maxLength: 400, size: 'max' },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.constantFrom('a', 'b', 'c'), output)), (steps) => {
         const [set, follower] = [new EventSet(), new EventSet()];
         const sources = new Map<string, readonly PlannedEvent[]>();

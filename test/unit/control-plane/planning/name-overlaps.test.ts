@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { intersectHostnames } from '../../../../src/control-plane/graph/references/hostname.js';
 import { NameOverlaps } from '../../../../src/control-plane/planning/tls-overlaps.js';
@@ -8,8 +8,8 @@ const names = ['*.test', '*.a.test', 'a.test', 'b.a.test', '*.b.a.test', 'c.test
 const meet = (a: string, b: string): boolean => intersectHostnames(a, b) !== undefined;
 
 describe('NameOverlaps', () => {
-  it('finds what comparing everybody with everybody finds', () => {
-    fc.assert(
+  it('finds what comparing everybody with everybody finds', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.subarray(names), { maxLength: 6 }), (owners) => {
         const overlaps = new NameOverlaps(owners);
         owners.forEach((own, index) => {
@@ -21,9 +21,9 @@ describe('NameOverlaps', () => {
     );
   });
 
-  it('names those that are met', () => {
+  it('names those that are met', async () => {
     const hostname = fc.constantFrom('', ...names);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(hostname, { maxLength: 8 }), (hostnames) => {
         const overlaps = new NameOverlaps(hostnames.map((one) => [one]));
         hostnames.forEach((own, index) => {

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { EMPTY_CLUSTER } from '../../../../src/control-plane/apis/cluster-snapshot.js';
 import type { ServedUse } from '../../../../src/control-plane/graph/conflicts/host-ranks.js';
@@ -32,7 +32,7 @@ class Leader {
 }
 
 describe('appending to the record of hostnames', () => {
-  it('gives what ranking and reading all uses gives', () => {
+  it('gives what ranking and reading all uses gives', async () => {
     const use = fc.record({
       namespace: fc.constantFrom('shop', 'blog'),
       role: fc.constantFrom('listener', 'route'),
@@ -42,7 +42,7 @@ describe('appending to the record of hostnames', () => {
     });
     const step = fc.record({ owner: fc.nat(20), uses: fc.array(use, { maxLength: 4 }), writes: fc.nat(3) });
     let appends = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 6 }), (steps) => {
         const leader = new Leader();
         for (const { owner, uses, writes } of steps) {

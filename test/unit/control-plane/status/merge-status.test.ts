@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type { Condition } from '../../../../src/control-plane/apis/meta.js';
 import type { DesiredStatus } from '../../../../src/control-plane/planning/status-plan.js';
@@ -275,7 +275,7 @@ describe('status/merge-status', () => {
       expect(merge(current, routeStatus(['edge', condition('Accepted')]))).to.have.keys('parents');
   });
 
-  it('is idempotent, keeps foreign entries and carries one generation, for any status before', () => {
+  it('is idempotent, keeps foreign entries and carries one generation, for any status before', async () => {
     const conditions = fc.uniqueArray(
       fc.record({
         type: fc.constantFrom('Accepted', 'ResolvedRefs', 'Programmed'),
@@ -295,7 +295,7 @@ describe('status/merge-status', () => {
     const parents = fc.uniqueArray(fc.tuple(fc.constantFrom('edge', 'edge2', 'edge3'), conditions), {
       selector: ([name]) => name,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(stored, { maxLength: 8 }), parents, fc.nat(9), (current, wanted, generation) => {
         const status = routeStatus(...wanted.map(([name, all]) => [name, ...all] as const));
         const before = { parents: current };

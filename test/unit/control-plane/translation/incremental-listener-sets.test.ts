@@ -1,7 +1,7 @@
 import { deepStrictEqual } from 'node:assert';
 
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { createTranslator, translate } from '../../../../src/control-plane/translation/translate.js';
 import * as k8s from '../../../support/manifests.js';
@@ -32,7 +32,7 @@ function entry(kind: string, name: string, fields: object, year = 2024) {
 }
 
 describe('ListenerSets that share a port, hostnames and certificates', () => {
-  it('are translated incrementally as from scratch', () => {
+  it('are translated incrementally as from scratch', async () => {
     const [settings, libraries] = [testSettings(), fakeLibraries()];
     const translator = createTranslator(settings, libraries);
     const spec = {
@@ -46,7 +46,7 @@ describe('ListenerSets that share a port, hostnames and certificates', () => {
       ...NAMES.map((name) => entry('Secret', name, certified('c.test'))),
     ]);
     let mostServers = 0;
-    for (const { kind, name, target, hostname, parent, year, isDeleted } of fc.sample(edit, {
+    for (const { kind, name, target, hostname, parent, year, isDeleted } of await fc.sample(edit, {
       seed: 1,
       numRuns: Number(process.env['STRESS_CLUSTERS'] ?? '15') * 10,
     })) {

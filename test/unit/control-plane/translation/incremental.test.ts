@@ -1,7 +1,7 @@
 import { deepStrictEqual } from 'node:assert';
 
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { type ClusterSnapshot, EMPTY_CLUSTER } from '../../../../src/control-plane/apis/cluster-snapshot.js';
 import { KINDS, type Kind } from '../../../../src/control-plane/apis/kinds.js';
@@ -43,8 +43,8 @@ function contentOf(table: ReadonlyMap<string, { readonly key: string }>): readon
 describe('incremental translation', function () {
   this.timeout(60_000 + numRuns * 1_000);
 
-  it('equals a cold rebuild after every change, and so does what workers have of it', () => {
-    fc.assert(
+  it('equals a cold rebuild after every change, and so does what workers have of it', async () => {
+    await fc.assert(
       fc.property(passes, (sequence) => {
         const translator = createTranslator(settings, libraries);
         const objects = new Map(healthyCluster());
@@ -71,9 +71,9 @@ describe('incremental translation', function () {
     );
   });
 
-  it('gives the same for any order of objects (invariant 4)', () => {
-    fc.assert(
-      fc.property(changes, fc.infiniteStream(fc.nat()), (sequence, random) => {
+  it('gives the same for any order of objects (invariant 4)', async () => {
+    await fc.assert(
+      fc.property(changes, fc.iterator(fc.nat(), { minLength: Infinity }), (sequence, random) => {
         const objects = new Map(healthyCluster());
         for (const change of sequence) apply(change, objects);
         const list = [...objects.values()];
@@ -88,8 +88,8 @@ describe('incremental translation', function () {
     );
   });
 
-  it('serves a route that uses default Gateways as if its parentRefs named them', () => {
-    fc.assert(
+  it('serves a route that uses default Gateways as if its parentRefs named them', async () => {
+    await fc.assert(
       fc.property(changes, (sequence) => {
         const objects = new Map(healthyCluster());
         for (const change of sequence) apply(change, objects);
@@ -110,8 +110,8 @@ describe('incremental translation', function () {
     );
   });
 
-  it('gives the very same objects when nothing changed', () => {
-    fc.assert(
+  it('gives the very same objects when nothing changed', async () => {
+    await fc.assert(
       fc.property(changes, (sequence) => {
         const translator = createTranslator(settings, libraries);
         const objects = new Map(healthyCluster());

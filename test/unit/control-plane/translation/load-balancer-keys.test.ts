@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import * as k8s from '../../../support/manifests.js';
 import { gatewayManifest, TranslatedManifests } from '../../../support/translation/manifests.js';
@@ -95,7 +95,7 @@ describe("the annotations of a Gateway's own Service", () => {
     expect(withPool('a').annotations).to.include({ 'metallb.io/address-pool': 'a' });
   });
 
-  it('are refused exactly if added keys together make the load balancer public on some cloud [extended]', () => {
+  it('are refused exactly if added keys together make the load balancer public on some cloud [extended]', async () => {
     const [type, ofLb, ofNlb, gke, formerGke] = [
       'oci.oraclecloud.com/load-balancer-type',
       'service.beta.kubernetes.io/oci-load-balancer-internal',
@@ -119,7 +119,7 @@ describe("the annotations of a Gateway's own Service", () => {
       { requiredKeys: [] },
     );
     let refusals = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(keys, keys, (published, added) => {
         const all = { ...added, ...published };
         const opens = clouds.some((isPrivate) => isPrivate(published) && !isPrivate(all));

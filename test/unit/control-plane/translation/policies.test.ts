@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type { AnyObject } from '../../../../src/control-plane/apis/objects.js';
 import { createTranslator, translate } from '../../../../src/control-plane/translation/translate.js';
@@ -97,9 +97,9 @@ const cluster = fc
   .map((policies) => [...base, ...policies]);
 
 describe('policies', () => {
-  it('come to the same incrementally, from the start, and in any order', () => {
+  it('come to the same incrementally, from the start, and in any order', async () => {
     const libraries = fakeLibraries();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(cluster, { minLength: 1, maxLength: 4 }), (states) => {
         const settings = testSettings();
         const translator = createTranslator(settings, libraries);

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseAllDocuments } from 'yaml';
 
 import type { AnyObject } from '../../../../src/control-plane/apis/objects.js';
@@ -268,7 +268,7 @@ stringData: {tls.crt: CERT names=a.test pair=1, tls.key: KEY pair=1}
     expect(sendRequest(healed, `http://a.test${challenge}`).route).to.match(/^HTTPRoute\/ns\/redirect@/);
   });
 
-  it('invariant 5: one bad object never stops another from being served', () => {
+  it('invariant 5: one bad object never stops another from being served', async () => {
     const canary = `
 kind: GatewayClass
 metadata: {name: canary}
@@ -297,7 +297,7 @@ spec:
     });
     const alone = ofCanary(translate(settings, libraries, testInput(clusterFrom(own))));
     const changes = fc.array(arbitraryChange(), { minLength: 5, maxLength: 25 });
-    fc.assert(
+    await fc.assert(
       fc.property(changes, (sequence) => {
         const objects = new Map(healthyCluster());
         for (const { key, object } of sequence) {
@@ -407,9 +407,9 @@ spec:
     delegate: fc.constantFrom('nobody', 'other'),
   });
 
-  it('are served after every change as after a cold start', () => {
+  it('are served after every change as after a cold start', async () => {
     let reserved = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(route, { minLength: 15, maxLength: 15 }), (changes) => {
         const steps = new Steps(EDGE);
         for (const { name, namespace, section, hostnames, rule, delegate } of changes) {

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { FakeExchange } from '../../../support/engine/fake-exchange.js';
 import { TestLimiter } from '../../../support/engine/test-limiter.js';
@@ -40,8 +40,8 @@ describe('a rate limit, against an exact log of its requests,', () => {
 
   const inLast = (log: readonly number[], ms: number): number => log.filter((at) => at > now - ms).length;
 
-  it('never refuses a client within the limit', () => {
-    fc.assert(
+  it('never refuses a client within the limit', async () => {
+    await fc.assert(
       fc.property(traffic, ({ requests, windowMs, bursts }) => {
         const { passes } = limiterOf({ requests, windowMs });
         const log: number[] = [];
@@ -54,8 +54,8 @@ describe('a rate limit, against an exact log of its requests,', () => {
     );
   });
 
-  it('never admits more than twice the limit in one window', () => {
-    fc.assert(
+  it('never admits more than twice the limit in one window', async () => {
+    await fc.assert(
       fc.property(traffic, ({ requests, windowMs, bursts }) => {
         const { passes } = limiterOf({ requests, windowMs });
         const log: number[] = [];
@@ -68,8 +68,8 @@ describe('a rate limit, against an exact log of its requests,', () => {
     );
   });
 
-  it('serves a client after Retry-After, and not a second earlier', () => {
-    fc.assert(
+  it('serves a client after Retry-After, and not a second earlier', async () => {
+    await fc.assert(
       fc.property(traffic, fc.boolean(), ({ requests, windowMs, bursts }, isBucket) => {
         const { sendRequest, passes } = limiterOf({
           requests,
@@ -101,9 +101,9 @@ describe('a rate limit, against an exact log of its requests,', () => {
     }
   });
 
-  it("decides as nginx's leaky buckets do, where a refused request counts in none", () => {
+  it("decides as nginx's leaky buckets do, where a refused request counts in none", async () => {
     const zone = fc.record({ rate: fc.integer({ min: 1, max: 9 }), burst: fc.integer({ min: 9, max: 30 }) });
-    fc.assert(
+    await fc.assert(
       fc.property(traffic, fc.array(zone, { minLength: 1, maxLength: 2 }), ({ bursts }, zones) => {
         const guards = zones.map(({ rate, burst }, index) => {
           const windowMs = Math.ceil(((burst + 1) * 1_000) / rate);

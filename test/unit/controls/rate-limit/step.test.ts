@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type { RateLimit } from '../../../../src/controls/rate-limit/config.js';
 import { resetActive } from '../../../../src/controls/rate-limit/count-table.js';
@@ -129,7 +129,7 @@ describe('RateGuard', () => {
   });
 
   describe('beside other limits', () => {
-    it('serves the same requests as if the refused ones had never been sent', () => {
+    it('serves the same requests as if the refused ones had never been sent', async () => {
       const limit = fc.record({
         requests: fc.integer({ min: 1, max: 8 }),
         windowMs: fc.constantFrom(1_000, 3_000, 60_000),
@@ -137,7 +137,7 @@ describe('RateGuard', () => {
       });
       const request = fc.record({ pauseMs: fc.oneof(fc.nat(50), fc.nat(1_500)), client: fc.nat(2) });
       const limits = fc.array(limit, { minLength: 2, maxLength: 3 });
-      fc.assert(
+      await fc.assert(
         fc.property(limits, fc.array(request, { minLength: 30, maxLength: 80 }), (settings, requests) => {
           const together = settings.map(guarded);
           // Each of these gets only the served requests, so it refunds nothing.

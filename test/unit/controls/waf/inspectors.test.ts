@@ -2,7 +2,7 @@ import { hash } from 'node:crypto';
 import { globSync, readFileSync } from 'node:fs';
 
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import {
   DEFAULT_INSPECTOR_OPTIONS,
@@ -179,7 +179,7 @@ describeWithModSecurity('Inspectors', () => {
     ];
     const last = 'SecRule REQUEST_HEADERS:X-Last "@eq 1" "id:2,phase:1,deny,status:418"\n';
     await fc.assert(
-      fc.asyncProperty(fc.constantFrom(...templates), text, async (template, inserted) => {
+      fc.property(fc.constantFrom(...templates), text, async (template, inserted) => {
         const read = restrictRules(template.replace('$', () => inserted));
         fc.pre('text' in read && !read.text.includes(',deny"'));
         const result = await inspectors

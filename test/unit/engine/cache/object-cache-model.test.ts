@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { CacheHarness } from '../../../support/engine/cache-harness.js';
 import type { FakeExchange } from '../../../support/engine/fake-exchange.js';
 import { shortAndLong } from '../../../support/short-and-long.js';
@@ -92,8 +92,8 @@ describe('ObjectCache against a model', () => {
   ];
   for (const [cacheControl, staleMs] of policies) {
     for (const [numRuns, marker] of shortAndLong(150))
-      it(`'${cacheControl}': responses are the right resource and never older than allowed${marker}`, () => {
-        fc.assert(
+      it(`'${cacheControl}': responses are the right resource and never older than allowed${marker}`, async () => {
+        await fc.assert(
           fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
             const harness = new CacheHarness();
             const origin = new Origin(cacheControl);

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { backendOf, CacheHarness, START } from '../../../support/engine/cache-harness.js';
 import { type FakeExchange, trickResultOf } from '../../../support/engine/fake-exchange.js';
 
@@ -38,8 +38,8 @@ describe('ObjectCache', () => {
     expect(harness.send().sent['age'], 'every second anew').to.equal('11');
   });
 
-  it('tells age and lifetime as they are, however quickly requests follow each other', () => {
-    fc.assert(
+  it('tells age and lifetime as they are, however quickly requests follow each other', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.integer({ min: 0, max: 900 }), { maxLength: 30 }), (pauses) => {
         harness = new CacheHarness();
         harness.sendRequest({}, { headers: { 'cache-control': 'max-age=8', age: '2' }, body: 'hello' });

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseRanges } from '../../../../src/engine/cache/semantics/byte-ranges.js';
 import { isNotModified, isRangeCurrent } from '../../../../src/engine/cache/semantics/conditional.js';
 import {
@@ -36,8 +36,8 @@ describe('parseHttpDate', () => {
     });
   }
 
-  it('reads back what toUTCString writes', () => {
-    fc.assert(
+  it('reads back what toUTCString writes', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 4_000_000_000 }), (seconds) => {
         expect(parseHttpDate(new Date(seconds * 1000).toUTCString(), NOW)).to.equal(seconds * 1000);
       }),
@@ -76,12 +76,12 @@ describe('parseDirectives', () => {
     expect(parseSeconds('1e3')).to.equal(undefined);
   });
 
-  it('reads exactly the strings of ASCII digits as seconds', () => {
+  it('reads exactly the strings of ASCII digits as seconds', async () => {
     const text = fc.string({
       unit: fc.constantFrom(...'0 1 2 5 7 8 9 9 9 / : . ٣'.split(' ')),
       maxLength: 12,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(text, (given) => {
         const expected = /^\d+$/.test(given) ? Math.min(Number(given), 2 ** 31) * 1000 : undefined;
         expect(parseSeconds(given)).to.equal(expected);

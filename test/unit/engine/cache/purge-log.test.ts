@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Cells } from '../../../../src/engine/cache/stores/cells.js';
 import { PURGE_LOG_CELLS, PurgeLog } from '../../../../src/engine/cache/stores/purge-log.js';
 import { matchesPattern } from '../../../../src/engine/cache/stores/purge-pattern.js';
@@ -36,9 +36,9 @@ describe('PurgeLog', () => {
     [1_000, false],
     [256, false],
   ] as const)
-    it(`with a ring of ${ringBytes} bytes finds every matching purge since a moment${isExact ? ', and no other' : ''}`, () => {
+    it(`with a ring of ${ringBytes} bytes finds every matching purge since a moment${isExact ? ', and no other' : ''}`, async () => {
       const log = logOf(ringBytes);
-      fc.assert(
+      await fc.assert(
         fc.property(response, purges, (subject, later) => {
           const since = log.moment;
           for (const purge of later) log.record(purge);
@@ -86,7 +86,7 @@ describe('PurgeLog', () => {
 });
 
 describe('the pattern of a purge', () => {
-  it('matches like a regular expression, although most URLs are ruled out by its start', () => {
+  it('matches like a regular expression, although most URLs are ruled out by its start', async () => {
     const atom = fc.constantFrom('/', 'a', 'b', '-', '.', '[ab]', '(?:ab)', '(a)', '\\/', '\\-', '\\.');
     const pattern = fc
       .tuple(
@@ -97,7 +97,7 @@ describe('the pattern of a purge', () => {
     const path = fc
       .array(fc.constantFrom('/', 'a', 'b', '-', '.'), { maxLength: 6 })
       .map((parts) => `/${parts.join('')}`);
-    fc.assert(
+    await fc.assert(
       fc.property(pattern, path, (text, target) => {
         expect(matchesPattern(text, `http://x.org${target}`)).to.equal(new RegExp(text).test(target));
       }),

@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { cacheKeyOf } from '../../../../src/engine/cache/stores/cache-key.js';
 import type { BodyWriter, StoredObject } from '../../../../src/engine/cache/stores/cache-store.js';
 import { createStoreMemory } from '../../../../src/engine/cache/stores/shared/create-store-memory.js';
@@ -251,8 +251,8 @@ describe('SharedStore', () => {
     },
   );
 
-  it('keeps every byte right and loses none, whatever threads do by turns', () => {
-    fc.assert(
+  it('keeps every byte right and loses none, whatever threads do by turns', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 20, maxLength: 300 }), (steps) => {
         const threads = new Threads();
         for (const run of steps) {

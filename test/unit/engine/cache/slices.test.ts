@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Fields } from '../../../../src/engine/pipeline/exchange/message/fields.js';
 import { CacheHarness } from '../../../support/engine/cache-harness.js';
 import type { FakeExchange } from '../../../support/engine/fake-exchange.js';
@@ -95,7 +95,7 @@ describe('slices', () => {
   for (const [numRuns, marker] of shortAndLong(300))
     it(`give each client the bytes of one version, whatever is evicted, expires or changes${marker}`, async () => {
       await fc.assert(
-        fc.asyncProperty(
+        fc.property(
           fc.array(step, { maxLength: 40 }),
           fc.constantFrom(8_000, 3_000, 1),
           async (steps, urlLength) => {
@@ -128,22 +128,17 @@ describe('slices', () => {
   it('give a user the range and the new cookie with one backend request, whatever is stored [extended]', async () => {
     const wanted = fc.oneof(range, fc.constant('all'));
     await fc.assert(
-      fc.asyncProperty(
-        fc.array(range, { maxLength: 3 }),
-        wanted,
-        fc.boolean(),
-        async (before, own, isStale) => {
-          const cinema = new Cinema(1);
-          for (const each of before) await cinema.watch(each);
-          if (isStale) cinema.harness.pass(61_000);
-          const { fetches } = cinema.harness;
-          const exchange = await cinema.watch(own === 'all' ? undefined : own, { cookie: 'rotated=1' });
-          checkResponse(exchange, own);
-          expect(exchange.sent['set-cookie']).to.equal(
-            cinema.harness.fetches > fetches ? 'rotated=1x' : undefined,
-          );
-        },
-      ),
+      fc.property(fc.array(range, { maxLength: 3 }), wanted, fc.boolean(), async (before, own, isStale) => {
+        const cinema = new Cinema(1);
+        for (const each of before) await cinema.watch(each);
+        if (isStale) cinema.harness.pass(61_000);
+        const { fetches } = cinema.harness;
+        const exchange = await cinema.watch(own === 'all' ? undefined : own, { cookie: 'rotated=1' });
+        checkResponse(exchange, own);
+        expect(exchange.sent['set-cookie']).to.equal(
+          cinema.harness.fetches > fetches ? 'rotated=1x' : undefined,
+        );
+      }),
       { numRuns: 300 },
     );
   });
@@ -171,7 +166,7 @@ describe('slices', () => {
 
   it('are fetched with one request, from the first missing one to the last [extended]', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(range, { minLength: 1, maxLength: 30 }), async (ranges) => {
+      fc.property(fc.array(range, { minLength: 1, maxLength: 30 }), async (ranges) => {
         const cinema = new Cinema(1);
         const stored = new Set<number>();
         for (const each of ranges) {

@@ -3,7 +3,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { TimerWheel } from '../../../../src/engine/base/time/timer-wheel.js';
 import { ProgressWatch } from '../../../../src/engine/cache/fetch/progress-watch.js';
@@ -171,7 +171,7 @@ describe('maxStaleness', () => {
       purges: fc.nat(15).map((draw) => draw === 7),
     });
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { minLength: 30, maxLength: 40 }), async (steps) => {
+      fc.property(fc.array(step, { minLength: 30, maxLength: 40 }), async (steps) => {
         const lab = new Lab({ maxStalenessMs });
         let purgedAtMs = 0;
         for (const { kind, tenant, worker, pauseMs, queryMs, purges } of steps) {

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { cropPoints, lastTime, timeOfPoint } from '../../../../src/engine/time-series/prometheus/points.js';
 
@@ -7,11 +7,11 @@ const text = (times: readonly number[]): string =>
   times.map((ms) => `[${String(ms / 1000)},"${ms % 3 === 0 ? 'NaN' : String(ms * 1.5)}"]`).join(',');
 
 describe('points', () => {
-  it('are cut where a scan would cut them', () => {
+  it('are cut where a scan would cut them', async () => {
     const times = fc
       .uniqueArray(fc.integer({ min: 0, max: 5000 }), { maxLength: 40 })
       .map((all) => all.sort((a, b) => a - b).map((step) => 1_700_000_000_000 + step * 500));
-    fc.assert(
+    await fc.assert(
       fc.property(times, fc.integer({ min: -5, max: 5005 }), fc.nat(5005), (all, from, length) => {
         const fromMs = 1_700_000_000_000 + from * 500;
         const toMs = fromMs + length * 500;

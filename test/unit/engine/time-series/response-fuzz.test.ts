@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type { RangeQuery } from '../../../../src/engine/time-series/provider.js';
 import { UncacheableResponse } from '../../../../src/engine/time-series/series.js';
@@ -68,13 +68,13 @@ describe('a damaged response of a database', function () {
   this.timeout(60_000);
 
   for (const [name, sample] of Object.entries(SAMPLE_QUERIES)) {
-    it(`is either refused or can be split and written: ${name}`, () => {
+    it(`is either refused or can be split and written: ${name}`, async () => {
       const query = rangeQueryOf(sample);
       const intact = Buffer.from(sample.response);
       expect(throughCache(query, intact, query.steps.from)).to.equal(
         throughCache(query, intact) ?? 'refused',
       );
-      fc.assert(
+      await fc.assert(
         fc.property(mutated(sample.response), (body) => {
           const written = throughCache(query, body, query.steps.from);
           if (written === undefined || sample.provider !== 'prometheus') return;
@@ -89,9 +89,9 @@ describe('a damaged response of a database', function () {
     });
   }
 
-  it('is valid JSON to the reader exactly when it is to JSON.parse', () => {
+  it('is valid JSON to the reader exactly when it is to JSON.parse', async () => {
     const text = '{"a":[1,-0.5e+3,0,true,false,null,{}],"b\\n\\u00e9":{"c":[[]],"d":"e\\\\"}} ';
-    fc.assert(
+    await fc.assert(
       fc.property(mutated(text), (body) => {
         const reader = new JsonReader(body);
         let compact = '';

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { gridOf, missingRanges, stepAt, timeOf } from '../../../../src/engine/time-series/step-grid.js';
 
@@ -12,9 +12,9 @@ describe('step grid', () => {
     expect(gridOf(-1, 7)).to.deep.equal({ stepMs: 7, phaseMs: 6 });
   });
 
-  it('finds exactly what is missing', () => {
+  it('finds exactly what is missing', async () => {
     const steps = fc.array(fc.boolean(), { minLength: 1, maxLength: 30 });
-    fc.assert(
+    await fc.assert(
       fc.property(steps, fc.nat(10), fc.nat(10), (held, before, after) => {
         const ranges = held.flatMap((is, at) => (is ? [{ from: at, to: at }] : []));
         const wanted = { from: -before, to: held.length - 1 + after };

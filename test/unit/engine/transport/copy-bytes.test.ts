@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { copyBytes, copyFitting } from '../../../../src/engine/transport/copy-bytes.js';
 
@@ -7,8 +7,8 @@ const counting = (length: number): Buffer => Buffer.from(Array.from({ length }, 
 const offset = fc.integer({ min: -2, max: 130 });
 
 describe('copyBytes', () => {
-  it('copies the whole range, also within one buffer, or throws and copies nothing', () => {
-    fc.assert(
+  it('copies the whole range, also within one buffer, or throws and copies nothing', async () => {
+    await fc.assert(
       fc.property(offset, offset, offset, fc.boolean(), (at, start, end, overlaps) => {
         const source = counting(120);
         const target = overlaps ? source : Buffer.alloc(100);

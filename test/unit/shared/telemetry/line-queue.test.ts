@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { LineQueue } from '../../../../src/shared/telemetry/line-queue.js';
 
@@ -24,9 +24,9 @@ describe('LineQueue', () => {
     expect(new Uint8Array(memory).findLastIndex((byte) => byte !== 0)).to.be.below(2 ** 16);
   });
 
-  it('writes every line whole and in order, or counts it, however little each write takes', () => {
+  it('writes every line whole and in order, or counts it, however little each write takes', async () => {
     const step = fc.record({ thread: fc.nat(1), length: fc.nat(6_000), takes: fc.nat(5_000) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 80, size: 'max' }), (steps) => {
         const memory = LineQueue.allocate(16_384);
         const [first, second] = [new LineQueue(memory), new LineQueue(memory)];

@@ -1,14 +1,14 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { EXACT_STATUSES, type ResponseCounts } from '../../../../src/shared/telemetry/response-counters.js';
 import { TrafficCounters } from '../../../../src/shared/telemetry/traffic-counters.js';
 
 describe('ResponseCounters', () => {
-  it('count the first statuses of a row exactly, and further ones by their class', () => {
+  it('count the first statuses of a row exactly, and further ones by their class', async () => {
     const { responses } = new TrafficCounters();
     const request = fc.tuple(fc.nat(1), fc.integer({ min: 100, max: 999 }), fc.nat(20_000));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(request, { size: 'medium' }), (requests) => {
         for (const row of [0, 1]) responses.clear(row);
         for (const [row, status, ms] of requests) responses.count(row, status, ms);

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { formatReport, reportOf } from '../../../../src/tools/cli/compare/report.js';
 import { compareRequest } from '../../../../src/tools/compare/compare-request.js';
@@ -371,7 +371,7 @@ describe('the rule of compare', () => {
         maxLength: length,
       });
     return fc.assert(
-      fc.asyncProperty(mostly('a', 6), mostly('b', 5), async (olds, news) => {
+      fc.property(mostly('a', 6), mostly('b', 5), async (olds, news) => {
         const { difference } = await compare(
           (n) => ({ body: olds[n] }),
           (n) => ({ body: news[n] }),

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { readFiles } from '../../../../src/control-plane/files/read-files.js';
 import { EMPTY_CONFIGURATION } from '../../../../src/shared/ir/proxy-configuration.js';
@@ -135,7 +135,7 @@ describe('the requests of compare', () => {
       expect(safeSamplesOf(pattern)).to.deep.equal(samples);
     });
 
-  it('never have a segment after one that a pattern leaves open', () => {
+  it('never have a segment after one that a pattern leaves open', async () => {
     const word = fc.constantFrom('users', '(a|b)', 'v1');
     const open = fc.constantFrom(
       '[0-9]+',
@@ -148,7 +148,7 @@ describe('the requests of compare', () => {
       '[a-f0-9-]{36}',
     );
     const segments = fc.array(fc.oneof(word, open), { maxLength: 2 });
-    fc.assert(
+    await fc.assert(
       fc.property(segments, open, segments, (before, value, after) => {
         const pattern = ['', ...before, value, ...after, 'delete'].join('/');
         expect(safeSamplesOf(pattern)).to.deep.equal([]);

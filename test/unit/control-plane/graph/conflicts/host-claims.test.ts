@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { HostClaims } from '../../../../../src/control-plane/graph/conflicts/host-claims.js';
 import type { HostClaim } from '../../../../../src/control-plane/graph/conflicts/host-owner.js';
@@ -80,7 +80,7 @@ describe('HostClaims', () => {
       );
   });
 
-  it('decides after each change as if it had met all claims at once, and tells whom that concerns', () => {
+  it('decides after each change as if it had met all claims at once, and tells whom that concerns', async () => {
     const hostname = fc.constantFrom('', '*.test', '*.a.test', 'a.test', 'b.a.test', 'c.b.a.test');
     const namespace = fc.constantFrom('a', 'b', 'c');
     const arbitraryClaim = fc
@@ -105,7 +105,7 @@ describe('HostClaims', () => {
     const steps = fc.array(fc.array(fc.tuple(arbitraryClaim, fc.nat()), { minLength: 1, maxLength: 4 }), {
       maxLength: 30,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(steps, (sequence) => {
         const kept = new HostClaims();
         const known = new Map<HostClaim, string | undefined>();

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type { AnyObject } from '../../../../../src/control-plane/apis/objects.js';
 import { hostnameChain } from '../../../../../src/control-plane/graph/references/hostname.js';
@@ -15,8 +15,8 @@ const settings = testSettings();
 const libraries = fakeLibraries();
 
 describe('ownership of hosts', () => {
-  it('never lets routes of two namespaces respond for one host of the shared address', () => {
-    fc.assert(
+  it('never lets routes of two namespaces respond for one host of the shared address', async () => {
+    await fc.assert(
       fc.property(fc.array(arbitraryChange(), { minLength: 10, maxLength: 40 }), (changes) => {
         const objects = new Map(healthyCluster());
         for (const { key, object } of changes) {

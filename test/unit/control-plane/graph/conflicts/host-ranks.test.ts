@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type { JsonObject } from '../../../../../src/control-plane/kube/client/json.js';
 import { createTranslator } from '../../../../../src/control-plane/translation/translate.js';
@@ -161,7 +161,7 @@ function numbersIn(record: string): ReadonlyMap<string, number> {
 describe('the ranks in the record of hostnames', () => {
   const route = (...hostnames: readonly string[]): Route => ({ hostnames });
 
-  it('invariant 16: follow a queue of first uses through any history', () => {
+  it('invariant 16: follow a queue of first uses through any history', async () => {
     const anyRoute = fc.record({
       hostnames: fc.subarray(HOSTNAMES, { maxLength: 2 }),
       isDetached: fc.constantFrom(false, false, false, true),
@@ -171,7 +171,7 @@ describe('the ranks in the record of hostnames', () => {
       hasListener: fc.boolean(),
       wasRolledBack: fc.boolean(),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 4, maxLength: 8 }), (steps) => {
         const [model, installation] = [new Model(), new Installation()];
         let routes: Routes = {};
@@ -202,7 +202,7 @@ describe('the ranks in the record of hostnames', () => {
     );
   });
 
-  it('invariant 16: follow that queue however each namespace serves its hostnames [extended]', () => {
+  it('invariant 16: follow that queue however each namespace serves its hostnames [extended]', async () => {
     const edit = fc.record({
       hostnames: fc.option(fc.subarray(HOSTNAMES.slice(1, 4), { maxLength: 2 }), { nil: undefined, freq: 2 }),
       layout: fc.constantFrom('ingress', 'route', 'listener'),
@@ -211,7 +211,7 @@ describe('the ranks in the record of hostnames', () => {
       edits: fc.dictionary(fc.constantFrom(...ROUTES.slice(0, 3)), edit, { minKeys: 1 }),
       wasRolledBack: fc.boolean(),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 4, maxLength: 8 }), (steps) => {
         const [model, installation] = [new Model(), new Installation()];
         const routes: Record<string, Route> = {};

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { renew, type Tables } from '../../../../../src/control-plane/graph/memory/lookup.js';
 import { Memo, GenerationCache } from '../../../../../src/control-plane/graph/memory/memo.js';
@@ -19,10 +19,10 @@ describe('Memo', () => {
 });
 
 describe('GenerationCache', () => {
-  it('finds what a map would, in whatever order it is queried', () => {
+  it('finds what a map would, in whatever order it is queried', async () => {
     const key = fc.constantFrom('a', 'b', 'c', 'd');
     const step = fc.record({ key, isSet: fc.boolean() });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.array(step, { maxLength: 8 }), { maxLength: 6 }), (passes) => {
         const cache = new GenerationCache<object>();
         let model = new Map<string, object>();

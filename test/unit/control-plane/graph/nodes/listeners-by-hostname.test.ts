@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type { ListenerNode } from '../../../../../src/control-plane/graph/nodes/listener-node.js';
 import { listenersFor } from '../../../../../src/control-plane/graph/nodes/attachment.js';
@@ -9,10 +9,10 @@ import {
 } from '../../../../../src/control-plane/graph/references/hostname.js';
 
 describe('listenersFor', () => {
-  it('leaves out none of many listeners that has a host in common with the route', () => {
+  it('leaves out none of many listeners that has a host in common with the route', async () => {
     const hostname = fc.constantFrom('', '*.test', '*.a.test', 'a.test', 'b.a.test', 'c.test');
     const written = fc.constantFrom('*.test', '*', 'A.test', 'b.a.test', 'd.c.test');
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(hostname, { minLength: 20, maxLength: 30 }),
         fc.option(fc.array(written, { maxLength: 3 }), { nil: undefined }),

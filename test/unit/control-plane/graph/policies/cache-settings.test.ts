@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { messageText } from '../../../../../src/shared/causes/problem-message.js';
 import {
@@ -117,7 +117,7 @@ describe('mergeCacheSettings', () => {
     });
   }
 
-  it('comes to the same as applying one after the other', () => {
+  it('comes to the same as applying one after the other', async () => {
     const change = fc.record({
       operation: fc.constantFrom('set' as const, 'append' as const, 'remove' as const),
       name: fc.constantFrom('A', 'a', 'B'),
@@ -141,7 +141,7 @@ describe('mergeCacheSettings', () => {
       }
       return result;
     };
-    fc.assert(
+    await fc.assert(
       fc.property(changes, changes, fc.boolean(), (base, specific, isThere) => {
         const headers = new Map(isThere ? [['a', '0']] : []);
         const merged = mergeCacheSettings({ requestHeaders: base }, { requestHeaders: specific });

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type { ReferenceGrant } from '../../../../../src/control-plane/apis/gateway/reference-grant.js';
 import { isPermitted } from '../../../../../src/control-plane/graph/references/reference-grant.js';
@@ -47,14 +47,14 @@ describe('ReferenceGrant', () => {
     expect(isPermitted(route, { ...service, namespace: 'team-a' }, [])).to.equal(true);
   });
 
-  it('never permits less when a grant is added', () => {
+  it('never permits less when a grant is added', async () => {
     const any = fc
       .record({
         kind: fc.constantFrom('HTTPRoute', 'GRPCRoute'),
         name: fc.constantFrom(undefined, 'v1', 'v2'),
       })
       .map(({ kind, name }) => grant({ kind }, name === undefined ? {} : { name }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(any), any, (grants, extra) => {
         const before = isPermitted(route, service, grants);
         return !before || isPermitted(route, service, [...grants, extra]);

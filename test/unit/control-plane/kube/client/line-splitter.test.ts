@@ -1,14 +1,14 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { LineSplitter } from '../../../../../src/control-plane/kube/client/http-kube-client.js';
 
 describe('kube/line-splitter', () => {
-  it('finds the same lines wherever the stream is cut, also inside a character', () => {
+  it('finds the same lines wherever the stream is cut, also inside a character', async () => {
     const text = fc
       .string({ unit: 'binary' })
       .map((line) => line.replace(/\s/g, '').replace(/[\ud800-\udfff]/gu, ''));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(text), fc.array(fc.nat(40)), (lines, cuts) => {
         const bytes = Buffer.from(lines.join('\n'));
         const splitter = new LineSplitter(1000);

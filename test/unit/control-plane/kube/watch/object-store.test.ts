@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { ObjectStore } from '../../../../../src/control-plane/kube/watch/object-store.js';
 import { parseWatchEvent } from '../../../../../src/control-plane/kube/watch/watch-event.js';
@@ -19,8 +19,8 @@ function applyEvent(store: ObjectStore<Thing>, text: string): boolean {
 }
 
 describe('kube/object-store', () => {
-  it('holds what a naive map would hold, and reports a change exactly when there is one', () => {
-    fc.assert(
+  it('holds what a naive map would hold, and reports a change exactly when there is one', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
         const store = new ObjectStore(decodeThing, undefined);
         const oracle = new Map<string, string>();

@@ -1,10 +1,10 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { sameValue } from '../../../../../src/control-plane/kube/watch/same-value.js';
 
 describe('kube/same-value', () => {
-  it('agrees with JSON whose keys are sorted', () => {
+  it('agrees with JSON whose keys are sorted', async () => {
     const print = (value: unknown): string =>
       JSON.stringify(value, (_key, part: unknown) =>
         typeof part === 'object' && part !== null && !Array.isArray(part)
@@ -12,7 +12,7 @@ describe('kube/same-value', () => {
           : part,
       );
     const json = fc.jsonValue({ maxDepth: 3 }).map((value): unknown => JSON.parse(JSON.stringify(value)));
-    fc.assert(
+    await fc.assert(
       fc.property(json, json, (a, b) => {
         expect(sameValue(a, b)).to.equal(print(a) === print(b));
         expect(sameValue(a, structuredClone(a))).to.equal(true);

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { exportJWK, generateKeyPair, type JWTPayload, jwtVerify, SignJWT } from 'jose';
 
 import { exactClaimsOf, parseClaims } from '../../../../../src/controls/authentication/jwt/claims.js';
@@ -47,21 +47,16 @@ describe('the verification of a token whose header is known', function () {
         { requiredKeys: [] },
       );
       const edit = fc.tuple(fc.nat(), fc.nat(2), fc.constantFrom('', '.', '=', 'A', ' ', '+', '\u0141'));
-      const property = fc.asyncProperty(
-        claims,
-        fc.nat(4),
-        fc.option(edit, { freq: 2 }),
-        async (set, by, cut) => {
-          let token = await (by === 0 ? other : own).sign(set);
-          if (cut) {
-            const at = token.length - (cut[0] % token.length);
-            token = token.slice(0, at) + cut[2] + token.slice(at + cut[1]);
-          }
-          expect(await outcomeOf(() => verifier.verifyAtOnce(token) ?? verifier.verify(token))).to.deep.equal(
-            await outcomeOf(() => jwtVerify(token, keys.find, OPTIONS)),
-          );
-        },
-      );
+      const property = fc.property(claims, fc.nat(4), fc.option(edit, { freq: 2 }), async (set, by, cut) => {
+        let token = await (by === 0 ? other : own).sign(set);
+        if (cut) {
+          const at = token.length - (cut[0] % token.length);
+          token = token.slice(0, at) + cut[2] + token.slice(at + cut[1]);
+        }
+        expect(await outcomeOf(() => verifier.verifyAtOnce(token) ?? verifier.verify(token))).to.deep.equal(
+          await outcomeOf(() => jwtVerify(token, keys.find, OPTIONS)),
+        );
+      });
       await fc.assert(property, { numRuns: 60 });
     });
 
@@ -79,9 +74,9 @@ describe('the verification of a token whose header is known', function () {
     expect(verifier.verifyAtOnce(token)).to.equal(undefined);
   });
 
-  it('keeps numbers as they are written', () => {
+  it('keeps numbers as they are written', async () => {
     const number = fc.stringMatching(/^-?(0|[1-9]\d{0,20})(\.\d{1,3})?([eE]\d)?$/);
-    fc.assert(
+    await fc.assert(
       fc.property(number, fc.constantFrom('{"a":N}', '{"a" :\n[N]}', '{"a":[1, N]}'), (text, form) => {
         const json = form.replace('N', text);
         const claims = exactClaimsOf(

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { BackendFailover } from '../../../../../src/engine/backends/upstream/backend-failover.js';
 import { WeightedBackends } from '../../../../../src/engine/backends/upstream/weighted-backends.js';
@@ -40,8 +40,8 @@ const rules = fc
 const weightOf = (backends: readonly Backend[]): number => backends.reduce((sum, one) => sum + one.weight, 0);
 
 describe('BackendFailover', () => {
-  it('gives every backend exactly the share that the rule in the manual describes', () => {
-    fc.assert(
+  it('gives every backend exactly the share that the rule in the manual describes', async () => {
+    await fc.assert(
       fc.property(rules, ([backends, standbys]) => {
         const usable = weightOf(backends.filter(({ state }) => state === 'usable'));
         const lost = weightOf(backends.filter(({ state }) => state === 'lost'));
@@ -62,8 +62,8 @@ describe('BackendFailover', () => {
     );
   });
 
-  it('returns each key once during slow start, and keeps it there', () => {
-    fc.assert(
+  it('returns each key once during slow start, and keeps it there', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: -(2 ** 31), max: 2 ** 32 }), (key) => {
         const places = [0.1, 0.3, 0.5, 0.7, 0.9, 1].map((returningShare) => {
           const own: Backend = { weight: 1, state: 'usable', returningShare };

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { hashText } from '../../../../../src/shared/util/hash.js';
 import { MaglevTable } from '../../../../../src/engine/backends/upstream/maglev.js';
@@ -33,8 +33,8 @@ for (const [name, find] of Object.entries(WAYS)) {
   describe(`With ${name}`, function () {
     this.timeout(30_000);
 
-    it('none of the others moves when a member goes or comes', () => {
-      fc.assert(
+    it('none of the others moves when a member goes or comes', async () => {
+      await fc.assert(
         fc.property(members, (all) => {
           const [gone, ...rest] = all;
           const [before, after] = [find(all), find(rest)];
@@ -45,8 +45,8 @@ for (const [name, find] of Object.entries(WAYS)) {
       );
     });
 
-    it('the order of the members does not matter', () => {
-      fc.assert(
+    it('the order of the members does not matter', async () => {
+      await fc.assert(
         fc.property(members, (all) => {
           const [one, other] = [find(all), find([...all].reverse())];
           for (const key of KEYS.slice(0, 200)) expect(one(key)).to.equal(other(key));
@@ -65,7 +65,7 @@ for (const [name, find] of Object.entries(WAYS)) {
 }
 
 for (const name of ['a Maglev table', 'weighted rendezvous hashing']) {
-  it(`${name} moves none of the others, whatever the weights`, () => {
+  it(`${name} moves none of the others, whatever the weights`, async () => {
     const weighted = fc
       .uniqueArray(fc.tuple(fc.ipV4(), fc.integer({ min: 1, max: 100 })), {
         minLength: 2,
@@ -73,7 +73,7 @@ for (const name of ['a Maglev table', 'weighted rendezvous hashing']) {
         selector: ([address]) => address,
       })
       .map((all) => all.map(([address, weight]) => member(`${address}:53`, weight)));
-    fc.assert(
+    await fc.assert(
       fc.property(weighted, (all) => {
         const [gone, ...rest] = all;
         const [before, after] = [WAYS[name]!(all), WAYS[name]!(rest)];

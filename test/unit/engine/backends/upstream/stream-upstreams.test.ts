@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type {
   EndpointUser,
@@ -47,7 +47,7 @@ function connectedTo(first: Upstream): {
 }
 
 describe('StreamUpstreams', () => {
-  it('keeps a connection while any use of its Service port lists its pod, after any sequence of edits', () => {
+  it('keeps a connection while any use of its Service port lists its pod, after any sequence of edits', async () => {
     const own = ['/relay', '/relay~1', '/stream', '/stream/as/ns/udp~2'].map((suffix) => PORT + suffix);
     const others = [`${PORT}/relay/udp`, 'Service/ns/a/81/relay', 'Service/ns/b/80/relay'];
     const use = fc.record({
@@ -57,7 +57,7 @@ describe('StreamUpstreams', () => {
       isRefused: fc.boolean(),
     });
     const revisions = fc.array(fc.uniqueArray(use, { selector: ({ key }) => key }));
-    fc.assert(
+    await fc.assert(
       fc.property(revisions, (all) => {
         const { after } = connectedTo(streamUpstream(`${PORT}/relay`, [POD]));
         for (const uses of all) {

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { BackendEntry } from '../../../../../src/engine/pipeline/exchange/exchange.js';
 import { WeightedBackends } from '../../../../../src/engine/backends/upstream/weighted-backends.js';
 
@@ -13,8 +13,8 @@ const entry = (weight: number): BackendEntry => ({
 });
 
 describe('WeightedBackends', () => {
-  it('gives each its exact share over every run of the sum of the weights', () => {
-    fc.assert(
+  it('gives each its exact share over every run of the sum of the weights', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(9), { maxLength: 6 }), fc.nat(20), (weights, skipped) => {
         const backends = new WeightedBackends(weights.map(entry));
         const total = weights.reduce((sum, weight) => sum + weight, 0);

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isAuthority } from '../../../../../src/engine/base/http/authority.js';
 import { normalisePath } from '../../../../../src/engine/base/http/normalise-path.js';
 
@@ -52,9 +52,9 @@ describe('normalisePath', () => {
     expect(normalisePath(`/${'\xfc'.repeat(6_000)}`)).to.deep.equal({ problem: 'target-too-long' });
   });
 
-  it('is idempotent, keeps the first slash and leaves no dot segment', () => {
+  it('is idempotent, keeps the first slash and leaves no dot segment', async () => {
     const part = fc.constantFrom('/', '.', '..', '%2e', '%2E', '%2f', 'a', 'B~', '%41', '?', '%20');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(part, { maxLength: 12 }), (parts) => {
         const result = normalisePath('/' + parts.join(''));
         if ('problem' in result) return false;

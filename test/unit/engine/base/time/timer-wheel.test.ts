@@ -1,6 +1,6 @@
 import { mock } from 'node:test';
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Timer, TimerWheel } from '../../../../../src/engine/base/time/timer-wheel.js';
 
 class Probe extends Timer {
@@ -36,8 +36,8 @@ describe('TimerWheel', () => {
     }
   }
 
-  it('is never early and at most two ticks late, however long the wait and however time passes', () => {
-    fc.assert(
+  it('is never early and at most two ticks late, however long the wait and however time passes', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 40_000 }), fc.integer({ min: 1, max: 500 }), (ms, step) => {
         time = 1000;
         wheel = new TimerWheel(20, now);
@@ -128,12 +128,12 @@ describe('TimerWheel', () => {
       }
     }
 
-    it('is as punctual after any silence', () => {
+    it('is as punctual after any silence', async () => {
       const waits = fc.array(
         fc.record({ silence: fc.integer({ min: 0, max: 12_000 }), ms: fc.integer({ max: 12_000, min: 0 }) }),
         { minLength: 1, maxLength: 4 },
       );
-      fc.assert(
+      await fc.assert(
         fc.property(waits, (steps) => {
           const probes = steps.map(({ silence, ms }) => {
             passAlone(silence);
@@ -151,13 +151,13 @@ describe('TimerWheel', () => {
       );
     });
 
-    it('is not early when it was armed while the thread was busy', () => {
+    it('is not early when it was armed while the thread was busy', async () => {
       const waits = fc.record({
         stall: fc.integer({ min: 0, max: 15_000 }),
         ms: fc.integer({ min: 0, max: 20_000 }),
         isQuiet: fc.boolean(),
       });
-      fc.assert(
+      await fc.assert(
         fc.property(waits, ({ stall, ms, isQuiet }) => {
           passAlone(isQuiet ? 500 : 40);
           wheel.arm(new Probe(now), 50);

@@ -1,6 +1,6 @@
 /** Generated visits to one URL, judged by the rule in docs/concepts/caching.md. The model uses no code of the cache. */
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { AssetSite } from '../../../../support/engine/asset-site.js';
 
@@ -132,13 +132,9 @@ describe('the model of verified assets', () => {
   it('shares what the rule allows, and nothing else', async () => {
     let personalHits = 0;
     await fc.assert(
-      fc.asyncProperty(
-        resources,
-        fc.array(steps, { minLength: 4, maxLength: 12 }),
-        async (resource, visits) => {
-          personalHits += await check(resource, visits);
-        },
-      ),
+      fc.property(resources, fc.array(steps, { minLength: 4, maxLength: 12 }), async (resource, visits) => {
+        personalHits += await check(resource, visits);
+      }),
       { numRuns: 400 },
     );
     expect(personalHits).to.be.above(20);

@@ -1,15 +1,15 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { OpenFlights } from '../../../../../src/engine/cache/flights/flights.js';
 
 describe('OpenFlights', () => {
-  it('behaves like a Map, also for keys with equal hashes', () => {
+  it('behaves like a Map, also for keys with equal hashes', async () => {
     const keys = Array.from({ length: 8 }, (_, n) => ({ text: `k${n}`, hash: 2 ** 31 + (n % 2) }));
     const steps = fc.array(fc.tuple(fc.constantFrom('set', 'delete'), fc.constantFrom(...keys), fc.nat()), {
       minLength: 40,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(steps, (all) => {
         const [open, model] = [new OpenFlights(), new Map<object, number>()];
         for (const [step, key, value] of all) {

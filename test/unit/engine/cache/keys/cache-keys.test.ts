@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { CacheKeys } from '../../../../../src/engine/cache/keys/cache-keys.js';
 import { cacheKeyOf } from '../../../../../src/engine/cache/stores/cache-key.js';
 import { FakeExchange } from '../../../../support/engine/fake-exchange.js';
@@ -14,10 +14,10 @@ describe('CacheKeys', () => {
   const authority = fc.constantFrom('a.test', 'A.test', 'b.test', 'b.test:80');
   const path = fc.constantFrom('/', '/a', '/a?b', '/a?b=1', `/${'x'.repeat(255)}`, `/${'x'.repeat(256)}`);
 
-  it('makes the key that it would make without having made others', () => {
+  it('makes the key that it would make without having made others', async () => {
     const keys = new CacheKeys('owner', WHOLE_URL);
     const owners = new Map<string, string>();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(authority, path), { maxLength: 12 }), (requests) => {
         for (const [host, target] of requests) {
           const { text: key, hash } = keys.of(exchangeOf(host, target));

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import SemanticsPolicy from 'http-cache-semantics';
 import { assess, type StoringRules } from '../../../../../src/engine/cache/sharing/storability.js';
 import { restoredTerms } from '../../../../../src/engine/cache/sharing/restored-terms.js';
@@ -234,7 +234,7 @@ describe('the storability check of RFC 9111', () => {
     });
   }
 
-  it('agrees with http-cache-semantics where RFC 9111 leaves no choice', () => {
+  it('agrees with http-cache-semantics where RFC 9111 leaves no choice', async () => {
     const directive = fc.constantFrom(
       'max-age=60',
       'max-age=0',
@@ -253,7 +253,7 @@ describe('the storability check of RFC 9111', () => {
       authorized: fc.boolean(),
       status: fc.constantFrom(200, 203, 301, 404, 410),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(arbitrary, ({ directives, expires, age, authorized, status }) => {
         const headers = {
           date: DATE,

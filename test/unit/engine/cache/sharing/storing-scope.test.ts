@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { cacheOwnerOf } from '../../../../../src/shared/ir/cache-owner.js';
 import { format2OwnerOf } from '../../../../../src/shared/ir/earlier-cache-owners.js';
@@ -47,7 +47,7 @@ describe('an edit of the policy settings that decide which responses are stored'
     }
   });
 
-  it('serves an earlier entry only if the new policy would store it', () => {
+  it('serves an earlier entry only if the new policy would store it', async () => {
     const cookies = fc.subarray(['*', 'a', 'a*', 'ab', 'b'], { maxLength: 2 });
     const policy = fc.record(
       {
@@ -74,7 +74,7 @@ describe('an edit of the policy settings that decide which responses are stored'
     );
     const harness = new CacheHarness();
     let [urls, kept] = [0, 0];
-    fc.assert(
+    await fc.assert(
       fc.property(policy, edit, request, response, (before, changed, headers, sent) => {
         const after = { ...before, ...changed };
         const isUsedBy = (storing: Settings): boolean => {

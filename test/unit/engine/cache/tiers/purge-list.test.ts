@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isMeant, type Purge, scopeTag } from '../../../../../src/engine/cache/stores/purge.js';
 import { PurgeList } from '../../../../../src/engine/cache/tiers/purge-list.js';
 import { storedOf } from '../../../../support/engine/cache-store-contract.js';
@@ -28,8 +28,8 @@ describe('PurgeList', () => {
     .tuple(fc.nat(20), fc.boolean(), target, fc.constantFrom({}, { namespace: 'shop' }))
     .map(([atMs, isSoft, what, limits]) => ({ atMs, isSoft, ...what, ...limits }));
 
-  it('knows what every single purge means', () => {
-    fc.assert(
+  it('knows what every single purge means', async () => {
+    await fc.assert(
       fc.property(response, fc.array(purge, { maxLength: 8 }), (stored, purges) => {
         const list = new PurgeList();
         for (const each of purges) list.add(each);

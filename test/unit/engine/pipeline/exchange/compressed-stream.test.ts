@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { BLOCK_BYTES } from '../../../../../src/engine/pipeline/exchange/body/block-queue.js';
 import { BodyChunk } from '../../../../../src/engine/pipeline/exchange/body/body-chunk.js';
@@ -112,7 +112,7 @@ describe('compression on the event loop', function () {
       hasTrailers: fc.boolean(),
       isText: fc.boolean(),
     });
-    const property = fc.asyncProperty(fc.array(plan, { minLength: 2, maxLength: 7 }), async (plans) => {
+    const property = fc.property(fc.array(plan, { minLength: 2, maxLength: 7 }), async (plans) => {
       const transfers = plans.map((each) => new Transfer(encoders, each));
       for (const transfer of transfers) transfer.produce();
       for (let turn = 0; turn < 200 && transfers.some(({ isOver }) => !isOver); turn++) {

@@ -1,13 +1,13 @@
 import { expect } from 'chai';
 import { ESLint } from 'eslint';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { Slot, type SlotOwner } from '../../../../../src/engine/pipeline/exchange/slot.js';
 
 describe('slots of an exchange', () => {
-  it('hold one value for each slot and exchange', () => {
+  it('hold one value for each slot and exchange', async () => {
     const write = fc.tuple(fc.nat(2), fc.nat(4), fc.option(fc.integer(), { nil: undefined }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(write), (writes) => {
         const owners = Array.from({ length: 3 }, (): SlotOwner => ({ slots: undefined }));
         const slots = Array.from({ length: 5 }, () => new Slot<number>());

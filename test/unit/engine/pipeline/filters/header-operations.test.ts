@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { HeaderOperation } from '../../../../../src/shared/ir/cache-policy.js';
 import { FieldList } from '../../../../../src/engine/pipeline/exchange/message/fields.js';
 import { HeaderOperations } from '../../../../../src/engine/pipeline/filters/header-operations.js';
@@ -22,9 +22,9 @@ describe('HeaderOperations', () => {
     value,
   });
 
-  it('come to the same as if they were made one after the other', () => {
+  it('come to the same as if they were made one after the other', async () => {
     const initial = fc.array(fc.tuple(fc.constantFrom('x-a', 'x-b', 'x-c'), value), { maxLength: 4 });
-    fc.assert(
+    await fc.assert(
       fc.property(initial, fc.array(operation, { maxLength: 8 }), (pairs, operations) => {
         const expected = new FieldList(pairs.flat());
         applyOneByOne(expected, operations);

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import {
   RoutingCompiler,
@@ -93,13 +93,13 @@ function responses(tables: RoutingTables<string>, { listeners }: RoutingConfigur
 }
 
 describe('incremental RoutingCompiler', () => {
-  it('routes like a table built from scratch, and leaves the tables before as they were', () => {
+  it('routes like a table built from scratch, and leaves the tables before as they were', async () => {
     const compileRule = (_: unknown, { name }: HttpRoute): string => name;
     const edits = fc.array(fc.array(fc.oneof(route, virtualHost, listener, removal), { maxLength: 3 }), {
       minLength: 3,
       maxLength: 25,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(edits, (sequence) => {
         const compiler = new RoutingCompiler(compileRule);
         let configuration: RoutingConfiguration = { listeners: [], virtualHosts: [], routes: [] };

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { HttpMatch, HttpRoute, PathMatch } from '../../../../../src/shared/ir/http.js';
 import type { RequestHead } from '../../../../../src/engine/pipeline/exchange/message/heads.js';
 import { toCandidate } from '../../../../../src/engine/pipeline/routing/candidate.js';
@@ -109,8 +109,8 @@ describe('PathTable', () => {
     expect(tableOf([routeOf('r', any), grpc]).match(requestOf())?.source.route.kind).to.equal('GRPCRoute');
   });
 
-  it('agrees with sorting all matches by precedence and taking the first that holds', () => {
-    fc.assert(
+  it('agrees with sorting all matches by precedence and taking the first that holds', async () => {
+    await fc.assert(
       fc.property(
         fc.array(routeArbitrary, { maxLength: 6 }),
         fc.array(requestArbitrary, { maxLength: 8 }),

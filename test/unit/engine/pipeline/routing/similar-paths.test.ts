@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { toCandidate } from '../../../../../src/engine/pipeline/routing/candidate.js';
 import { PathTable } from '../../../../../src/engine/pipeline/routing/path-table.js';
@@ -53,10 +53,10 @@ const rule = fc.oneof(
 );
 
 describe('SimilarPaths', () => {
-  it('adds the guard of each rule that Express would match, if it is more specific than the own rule', () => {
+  it('adds the guard of each rule that Express would match, if it is more specific than the own rule', async () => {
     const rankOf = ({ type, value }: Rule): number => (type === 'exact' ? 100 : value.length);
     const rules = fc.uniqueArray(rule, { maxLength: 8, selector: ({ type, value }) => `${type} ${value}` });
-    fc.assert(
+    await fc.assert(
       fc.property(rules, withSlash, (given, path) => {
         const candidates = candidatesOf(given);
         const request = requestOf({ target: path });
@@ -91,7 +91,7 @@ describe('SimilarPaths', () => {
     expect(found).to.deep.equal([first]);
   });
 
-  it('finds a literal start that every match has', () => {
+  it('finds a literal start that every match has', async () => {
     const { pattern } = fc.letrec<{ pattern: string; item: string }>((tie) => ({
       pattern: fc
         .array(fc.array(tie('item'), { minLength: 1, maxLength: 3 }), { minLength: 1, maxLength: 2 })
@@ -110,7 +110,7 @@ describe('SimilarPaths', () => {
     const texts = Array.from({ length: 31 }, (_, index) =>
       (index + 1).toString(2).slice(1).replaceAll('0', 'a').replaceAll('1', 'b'),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(pattern, (source) => {
         const [regex, start] = [new RegExp(`^(?:${source})$`), literalStartOf(source)];
         expect(texts.filter((text) => !text.startsWith(start) && regex.test(text))).to.deep.equal([]);

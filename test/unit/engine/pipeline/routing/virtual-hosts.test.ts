@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { toCandidate } from '../../../../../src/engine/pipeline/routing/candidate.js';
 import { PathTable } from '../../../../../src/engine/pipeline/routing/path-table.js';
 import { PrefixSet, PrefixSets } from '../../../../../src/engine/pipeline/routing/prefix-set.js';
@@ -39,12 +39,12 @@ function tableOf(
 }
 
 describe('VirtualHosts', () => {
-  it('matches with the table of the most specific host', () => {
+  it('matches with the table of the most specific host', async () => {
     const hosts = fc.uniqueArray(fc.tuple(fc.constantFrom(...HOSTS), fc.array(anyMatch, { maxLength: 12 })), {
       selector: ([hostname]) => hostname,
     });
     const sets = new PrefixSets();
-    fc.assert(
+    await fc.assert(
       fc.property(hosts, fc.constantFrom('GET', 'POST'), (drawn, method) => {
         const virtualHosts = VirtualHosts.of(
           drawn.map(([hostname, matches]) => tableOf(hostname, matches, sets)),
@@ -60,13 +60,13 @@ describe('VirtualHosts', () => {
     );
   });
 
-  it('responds in each version as it did, whatever is made of it later', () => {
+  it('responds in each version as it did, whatever is made of it later', async () => {
     const change = fc.record({
       from: fc.nat(),
       hostname: fc.constantFrom(...HOSTS),
       matches: fc.option(fc.array(anyMatch, { maxLength: 4 })),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(change, { maxLength: 30, size: 'max' }), (changes) => {
         const versions = [{ hosts: VirtualHosts.of<string>([]), tables: [] as VirtualHostTable<string>[] }];
         for (const { from, hostname, matches } of changes) {
@@ -133,12 +133,12 @@ describe('PrefixSets', () => {
 });
 
 describe('PrefixSet', () => {
-  it('finds the longest prefix and then each shorter one, however many there are', () => {
+  it('finds the longest prefix and then each shorter one, however many there are', async () => {
     const element = fc.constantFrom('a', 'b', 'ab');
     const prefix = fc
       .array(element, { maxLength: 3 })
       .map((elements) => elements.map((e) => `/${e}`).join(''));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uniqueArray(prefix, { maxLength: 20 }), prefix, (drawn, path) => {
         const prefixes = drawn.toSorted((a, b) => b.length - a.length);
         const set = new PrefixSet(prefixes);

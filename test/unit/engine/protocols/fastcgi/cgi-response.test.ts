@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { CgiResponse } from '../../../../../src/engine/protocols/fastcgi/cgi-response.js';
 import { BadResponse } from '../../../../../src/engine/protocols/fastcgi/records.js';
@@ -8,8 +8,8 @@ import { output, record } from '../../../../support/fastcgi-application.js';
 describe('the response of a FastCGI application', () => {
   const read = (text: string, method = 'GET') => new CgiResponse(method).read(output(text));
 
-  it('is the same wherever its bytes are cut', () => {
-    fc.assert(
+  it('is the same wherever its bytes are cut', async () => {
+    await fc.assert(
       fc.property(fc.string(), fc.integer({ min: 1, max: 50 }), (body, size) => {
         const bytes = output(`Status: 201 Created\r\nX-A: 1\r\n\r\n${body}`);
         const response = new CgiResponse('GET');

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ChunkedDecoder } from '../../../../../src/engine/protocols/http1/chunked-decoder.js';
 
 interface Decoded {
@@ -99,8 +99,8 @@ describe('ChunkedDecoder', () => {
     }
   });
 
-  it('agrees with a naive encoder at any split', () => {
-    fc.assert(
+  it('agrees with a naive encoder at any split', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.string({ minLength: 1, maxLength: 40, unit: 'binary-ascii' }), { maxLength: 6 }),
         fc.array(fc.nat(300), { maxLength: 6 }),

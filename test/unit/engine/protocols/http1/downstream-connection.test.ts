@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { BodyChunk } from '../../../../../src/engine/pipeline/exchange/body/body-chunk.js';
 import { PlainResponseHead } from '../../../../../src/engine/pipeline/exchange/message/heads.js';
 import { Http1Server } from '../../../../../src/engine/protocols/http1/http1-server.js';
@@ -113,8 +113,8 @@ describe('an HTTP/1.1 client whose bytes arrive in a batched read', () => {
     return `${start}Transfer-Encoding: chunked\r\n\r\n${chunk}0\r\n\r\n`;
   }
 
-  it('gets each request served whole, however the reads are split and mixed', () => {
-    fc.assert(
+  it('gets each request served whole, however the reads are split and mixed', async () => {
+    await fc.assert(
       fc.property(
         fc.array(request, { maxLength: 5 }),
         fc.array(read, { minLength: 1 }),

@@ -1,6 +1,6 @@
 import type { RequestFault, ResponseFault } from '../../../../../src/shared/causes/message-causes.js';
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseRequestHead, parseResponseHead } from '../../../../../src/engine/protocols/http1/parse-head.js';
 import { parseNaively } from '../../../../support/engine/naive-request-parser.js';
 import { requestHeads } from '../../../../support/engine/random-request-heads.js';
@@ -323,9 +323,9 @@ describe('parseRequestHead', () => {
 });
 
 describe('parseRequestHead, compared with a plain reading of the rules', () => {
-  it('refuses what it refuses, and understands the same of the rest, in chunks of any size', () => {
+  it('refuses what it refuses, and understands the same of the rest, in chunks of any size', async () => {
     let understood = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(requestHeads, fc.constantFrom(undefined, 1, 2, 7), (text, step) => {
         const want = parseNaively(text);
         const { verdict: got, head: seen } = verdict(text, step);

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   FieldBlock,
   FieldList,
@@ -38,8 +38,8 @@ const operation = fc.oneof(
 );
 
 describe('RawFields and FieldList', () => {
-  it('behave the same under any operations', () => {
-    fc.assert(
+  it('behave the same under any operations', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(name, value), { maxLength: 6 }),
         fc.array(operation, { maxLength: 8 }),

@@ -1,9 +1,9 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { TargetTexts } from '../../../../../src/engine/protocols/http1/raw-heads.js';
 
 describe('TargetTexts', () => {
-  it('makes the same texts as Node, in one buffer after another, whatever came before and stands behind', () => {
+  it('makes the same texts as Node, in one buffer after another, whatever came before and stands behind', async () => {
     const readBuffers = [Buffer.alloc(512), Buffer.alloc(512)];
     const text = fc.oneof(
       fc.constantFrom('', '/', '/a', '/b', '/aB', '/abc', '/abcd', `/${'x'.repeat(300)}`),
@@ -17,7 +17,7 @@ describe('TargetTexts', () => {
       times: fc.nat(3),
     });
     const texts = new TargetTexts();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(sendRequest, { maxLength: 20 }), (sends) => {
         for (const { text: each, offset, readBuffer, behind, times } of sends) {
           const buffer = readBuffers[readBuffer] ?? Buffer.alloc(0);

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { CLIENT_PREFACE } from '../../../../../src/engine/base/http/preface.js';
 import { TimerWheel } from '../../../../../src/engine/base/time/timer-wheel.js';
 import type { BodyChunk } from '../../../../../src/engine/pipeline/exchange/body/body-chunk.js';
@@ -151,7 +151,7 @@ describe('Connections to an HTTP/2 backend', () => {
     const sizes = fc.array(size, { minLength: 1, maxLength: 10 });
     const bodies = fc.array(sizes, { minLength: 1, maxLength: 4 });
     await fc.assert(
-      fc.asyncProperty(bodies, sizes, fc.constantFrom(1024, 65_535), async (lengths, grants, window) => {
+      fc.property(bodies, sizes, fc.constantFrom(1024, 65_535), async (lengths, grants, window) => {
         const pool = withWindow(window);
         const uploads = [];
         for (const chunks of lengths.map((list) => list.map((length) => randomBytes(length)))) {

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { StreamTable } from '../../../../../src/engine/protocols/http2/stream-table.js';
 
 interface Stream {
@@ -9,8 +9,8 @@ interface Stream {
 describe('StreamTable', () => {
   const action = fc.record({ adds: fc.boolean(), id: fc.nat(400) });
 
-  it('is what a map would be, whatever comes and goes', () => {
-    fc.assert(
+  it('is what a map would be, whatever comes and goes', async () => {
+    await fc.assert(
       fc.property(
         fc.array(action, { maxLength: 300 }),
         fc.constantFrom(1, 2, 64, 2 ** 23),

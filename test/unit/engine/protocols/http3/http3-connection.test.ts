@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { statusOfCause } from '../../../../../src/shared/causes/causes.js';
 import { BodyChunk } from '../../../../../src/engine/pipeline/exchange/body/body-chunk.js';
 import { ConnectionContext } from '../../../../../src/engine/pipeline/exchange/downstream/connection-context.js';
@@ -352,9 +352,9 @@ describe('Http3Connection', () => {
         expect([stream.inflow.unread === 0, held() > before]).to.deep.equal([isRead, isRead]);
       });
 
-    it('delivers the same body, however it is cut, paused and resumed', () => {
+    it('delivers the same body, however it is cut, paused and resumed', async () => {
       const step = fc.record({ bytes: fc.oneof(fc.nat(20), fc.nat(70_000)), isResumed: fc.boolean() });
-      fc.assert(
+      await fc.assert(
         fc.property(fc.array(step, { maxLength: 12 }), (steps) => {
           const [own, stream] = block(WINDOW);
           tick(own, 2);
@@ -535,9 +535,9 @@ describe('Http3Connection', () => {
       ]);
     });
 
-  it('delivers the same body however frames and bytes are cut', () => {
+  it('delivers the same body however frames and bytes are cut', async () => {
     const parts = fc.array(fc.tuple(fc.boolean(), fc.uint8Array({ maxLength: 200, size: 'max' })));
-    fc.assert(
+    await fc.assert(
       fc.property(parts, fc.array(fc.nat()), (payloads, positions) => {
         const own = new Fixture();
         const frames = payloads.map(([isData, bytes]) =>
@@ -552,14 +552,14 @@ describe('Http3Connection', () => {
     );
   });
 
-  it('survives damaged streams, and ends each exchange at most once', () => {
+  it('survives damaged streams, and ends each exchange at most once', async () => {
     const request = Buffer.concat([
       requestFrame('/a', { ...POST, 'x-a': 'b' }),
       dataFrame('body'),
       headersFrame({ a: 'b' }),
     ]);
     const damage = fc.array(fc.tuple(fc.nat(), fc.nat(255)), { maxLength: 4 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.boolean(), damage, fc.array(fc.nat()), (isControl, changes, positions) => {
         const own = new Fixture();
         const bytes = Buffer.from(

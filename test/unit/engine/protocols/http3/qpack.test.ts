@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { FieldBlock, FieldList } from '../../../../../src/engine/pipeline/exchange/message/fields.js';
 import { readVarints, varints } from '../../../../../src/engine/protocols/http3/frames.js';
 import { decodeSection } from '../../../../../src/engine/protocols/http3/qpack/section-decoder.js';
@@ -32,7 +32,7 @@ describe('QPACK', () => {
       expect(decode(hex), hex).to.equal(undefined);
   });
 
-  it('decodes what it encodes, also from prepared blocks', () => {
+  it('decodes what it encodes, also from prepared blocks', async () => {
     const name = fc.oneof(
       fc.stringMatching(/^[a-z-]{1,20}$/),
       fc.constantFrom(...STATIC_TABLE.map(([text]) => text)),
@@ -44,7 +44,7 @@ describe('QPACK', () => {
         fc.string({ maxLength: 400, size: 'max' }).map((text) => text.trim()),
       ),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(field), (fields) => {
         const flat = fields.flat();
         const block = new FieldBlock(flat);
@@ -73,9 +73,9 @@ describe('QPACK', () => {
     expect(section).to.deep.include({ fields: ['x-a', 'b c'], malformed: false });
   });
 
-  it('never passes NUL, CR or LF from arbitrary bytes as well-formed', () => {
+  it('never passes NUL, CR or LF from arbitrary bytes as well-formed', async () => {
     const byte = fc.oneof(fc.nat(255), fc.constantFrom(0, 1, 2, 10, 13, 0x21, 0x29, 0x51, 0x61, 0x81));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(byte, { maxLength: 12 }), (bytes) => {
         const section = decodeSection(Buffer.from([0, 0, ...bytes]), 1000);
         return !section || section.malformed || !/[\0\r\n]/.test(section.fields.join(''));
@@ -84,8 +84,8 @@ describe('QPACK', () => {
     );
   });
 
-  it('writes and reads variable-length integers', () => {
+  it('writes and reads variable-length integers', async () => {
     expect(readVarints(Buffer.from('9d7f3e7d7bbd25', 'hex'))).to.eql([494_878_333, 15_293, 37]);
-    fc.assert(fc.property(fc.maxSafeNat(), (value) => readVarints(varints(value))?.[0] === value));
+    await fc.assert(fc.property(fc.maxSafeNat(), (value) => readVarints(varints(value))?.[0] === value));
   });
 });

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import {
   EvictionOrder,
@@ -51,14 +51,14 @@ class Table {
 }
 
 describe('the eviction of UDP sessions', () => {
-  it('spares slow queries and streams among many quick queries', () => {
+  it('spares slow queries and streams among many quick queries', async () => {
     const mix = fc.record({
       gapMs: fc.integer({ min: 1, max: 10 }),
       slowEvery: fc.integer({ min: 20, max: 200 }),
       slowMs: fc.integer({ min: 100, max: 8_000 }),
       streamGapMs: fc.integer({ min: 20, max: 20_000 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(mix, ({ gapMs, slowEvery, slowMs, streamGapMs }) => {
         const table = new Table();
         // Once queries fill the table within 2 s, a stream that pauses for 5 s gives way to them.

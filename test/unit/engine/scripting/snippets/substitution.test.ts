@@ -1,14 +1,14 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Substitution } from '../../../../../src/engine/scripting/snippets/substitution.js';
 
 describe('sub_filter', () => {
   const letters = (minLength: number) =>
     fc.string({ unit: fc.constantFrom('a', 'b', 'B', '<'), minLength, maxLength: 4 });
 
-  it('gives the same body however it is split into chunks', () => {
+  it('gives the same body however it is split into chunks', async () => {
     const pairs = fc.array(fc.record({ search: letters(1), replacement: letters(0) }), { maxLength: 3 });
-    fc.assert(
+    await fc.assert(
       fc.property(pairs, fc.array(letters(0), { maxLength: 8 }), fc.boolean(), (given, chunks, isOnce) => {
         const streaming = new Substitution(given, isOnce);
         const output = [...chunks.map((chunk) => streaming.push(chunk, false)), streaming.push('', true)];

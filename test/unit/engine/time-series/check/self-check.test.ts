@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { QueryStatistics } from '../../../../../src/engine/cache/admin/query-statistics.js';
 import { SeriesFindings } from '../../../../../src/engine/cache/admin/series-findings.js';
@@ -191,12 +191,12 @@ describe('the self-check of time series', function () {
     expect(lab.counts).to.include({ differed: 0, latenessMs: 0, accelerated: 121 });
   });
 
-  it('sends one request for each refresh of punctual data, for any window and any pauses', () => {
+  it('sends one request for each refresh of punctual data, for any window and any pauses', async () => {
     const pauses = fc.array(fc.constantFrom(15, 30, 60, 135, 300, 720, 900), {
       minLength: 40,
       maxLength: 60,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(300, 900, 3600, 21_600), pauses, (seconds, all) => {
         const lab = lateLab(0);
         for (const pause of all) {
@@ -209,8 +209,8 @@ describe('the self-check of time series', function () {
     );
   });
 
-  it('repairs a punctual query within six minutes once its data is up to nine minutes late [extended]', () => {
-    fc.assert(
+  it('repairs a punctual query within six minutes once its data is up to nine minutes late [extended]', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 6, max: 40 }), fc.integer({ min: 2, max: 9 }), (before, minutes) => {
         const lab = lateLab(0);
         lab.watch(before);

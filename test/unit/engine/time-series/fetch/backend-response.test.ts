@@ -1,7 +1,7 @@
 import { gzipSync } from 'node:zlib';
 
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { decodeBody } from '../../../../../src/engine/time-series/fetch/backend-response.js';
 
@@ -24,16 +24,12 @@ describe('decoding a gzip response', () => {
 
   it('gives the text of all members if it is within the limit, whatever size the last trailer states', async () => {
     await fc.assert(
-      fc.asyncProperty(
-        fc.array(lengths, { minLength: 1, maxLength: 3 }),
-        lengths,
-        async (sizes, maxBytes) => {
-          const texts = sizes.map((size, index) => String(index).repeat(size));
-          const whole = texts.join('');
-          const decoded = await decode(Buffer.concat(texts.map((text) => gzipSync(text))), maxBytes);
-          expect(decoded === (whole.length <= maxBytes ? whole : undefined)).to.equal(true);
-        },
-      ),
+      fc.property(fc.array(lengths, { minLength: 1, maxLength: 3 }), lengths, async (sizes, maxBytes) => {
+        const texts = sizes.map((size, index) => String(index).repeat(size));
+        const whole = texts.join('');
+        const decoded = await decode(Buffer.concat(texts.map((text) => gzipSync(text))), maxBytes);
+        expect(decoded === (whole.length <= maxBytes ? whole : undefined)).to.equal(true);
+      }),
     );
   });
 

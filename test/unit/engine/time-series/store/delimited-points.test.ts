@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { delimitedPoints } from '../../../../../src/engine/time-series/store/delimited-points.js';
 
@@ -9,9 +9,9 @@ const FORMAT = delimitedPoints({
 });
 
 describe('delimitedPoints', () => {
-  it('cuts a text between two times, also where several points have one', () => {
+  it('cuts a text between two times, also where several points have one', async () => {
     const times = fc.array(fc.integer({ min: 0, max: 40 }), { minLength: 1, maxLength: 30 });
-    fc.assert(
+    await fc.assert(
       fc.property(times, fc.integer({ min: -2, max: 42 }), fc.nat(20), (all, from, length) => {
         const sorted = all.sort((a, b) => a - b);
         const textOf = (some: readonly number[]): string =>

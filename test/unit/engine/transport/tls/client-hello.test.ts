@@ -1,7 +1,7 @@
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { connect } from 'node:tls';
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { CLIENT_HELLO_LIMIT, readClientHello } from '../../../../../src/engine/transport/tls/client-hello.js';
 import { once } from '../../../../support/until.js';
 
@@ -187,9 +187,9 @@ describe('readClientHello', () => {
     });
   }
 
-  it('wants more of every beginning, however it is cut into records, and then reads the same', () => {
+  it('wants more of every beginning, however it is cut into records, and then reads the same', async () => {
     const lengths = fc.array(fc.integer({ min: 1, max: 40 }), { maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(lengths, (cuts) => {
         const bytes = records(good, cuts);
         for (let length = 0; length < bytes.length; length++) {
@@ -202,7 +202,7 @@ describe('readClientHello', () => {
     );
   });
 
-  it('never throws and is never confused by what follows, whatever the bytes are', () => {
+  it('never throws and is never confused by what follows, whatever the bytes are', async () => {
     const mutated = fc
       .record({ at: fc.nat(good.length + 4), value: fc.nat(255), tail: fc.uint8Array({ maxLength: 20 }) })
       .map(({ at, value, tail }) => {
@@ -211,7 +211,7 @@ describe('readClientHello', () => {
         return bytes;
       });
     const anything = fc.uint8Array({ maxLength: 400 }).map((bytes) => Buffer.from(bytes));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(mutated, anything), (bytes) => {
         const result = read(bytes);
         // What is decided stays decided when more bytes come.

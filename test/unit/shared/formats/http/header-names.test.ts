@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { TOKEN } from '../../../../../src/engine/base/http/characters.js';
 import { isAlias, isSameName, SELECTOR_NAMES } from '../../../../../src/shared/formats/http/header-names.js';
@@ -14,9 +14,9 @@ describe('header names', () => {
       .map((byte) => ((byte >= 65 && byte <= 90) || (byte >= 48 && byte <= 57) ? byte : 95))
       .toString();
 
-  it('are the same if a CGI server gives them the same variable', () => {
+  it('are the same if a CGI server gives them the same variable', async () => {
     const name = fc.string({ unit: fc.constantFrom('a', 'A', '1', '-', '_', '.', '~'), maxLength: 3 });
-    fc.assert(
+    await fc.assert(
       fc.property(name, name, (a, b) => isSameName(a, b) === (variableOf(a) === variableOf(b))),
       { numRuns: 5_000 },
     );

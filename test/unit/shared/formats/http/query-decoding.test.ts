@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { isDecodable, parseQuery } from '../../../../../src/shared/formats/http/query-decoding.js';
 
@@ -31,8 +31,8 @@ describe('isDecodable', () => {
           expect(isDecodable(text), text).to.equal(decodes(text));
   });
 
-  it('agrees with decodeURIComponent on any query', () => {
-    fc.assert(
+  it('agrees with decodeURIComponent on any query', async () => {
+    await fc.assert(
       fc.property(query, (text) => isDecodable(text) === decodes(text)),
       { numRuns: 2_000 },
     );
@@ -40,8 +40,8 @@ describe('isDecodable', () => {
 });
 
 describe('parseQuery', () => {
-  it('finds the same parameters as URLSearchParams', () => {
-    fc.assert(
+  it('finds the same parameters as URLSearchParams', async () => {
+    await fc.assert(
       fc.property(query, (text) => {
         expect([...parseQuery(text)]).to.deep.equal([...new URLSearchParams(text)]);
       }),

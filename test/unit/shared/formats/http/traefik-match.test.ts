@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import {
   MATCH_LIMITS,
@@ -48,7 +48,7 @@ describe("the parser of Traefik's matches", () => {
     expect(summary('HostRegexp(`a.test`)', 'v2')).to.equal('v2: host regex (?i)^a\\.test$');
   });
 
-  it('finds alternatives that hold exactly when the expression does', () => {
+  it('finds alternatives that hold exactly when the expression does', async () => {
     interface Expression {
       readonly text: string;
       readonly holds: (met: readonly string[]) => boolean;
@@ -69,7 +69,7 @@ describe("the parser of Traefik's matches", () => {
         })),
       ),
     }));
-    fc.assert(
+    await fc.assert(
       fc.property(expression, fc.subarray(['a', 'b', 'c']), ({ text, holds }, met) => {
         const parsed = parseTraefikMatch(text);
         fc.pre(!('problem' in parsed && parsed.problem.includes('alternatives')));

@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { formatIp, parseIp, parseIpRange } from '../../../../../src/shared/formats/network/ip-range.js';
 
@@ -26,8 +26,8 @@ describe('parseIp', () => {
     });
   }
 
-  it('reads back what formatIp writes', () => {
-    fc.assert(
+  it('reads back what formatIp writes', async () => {
+    await fc.assert(
       fc.property(fc.oneof(fc.ipV4(), fc.ipV6()), (text) => {
         const once = canonical(text);
         return once !== undefined && isIP(once) > 0 && canonical(once) === once;

@@ -1,7 +1,7 @@
 import { BlockList, isIPv6 } from 'node:net';
 
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { NetworkTable } from '../../../../../src/shared/formats/network/network-table.js';
 
@@ -39,8 +39,8 @@ const network = fc.oneof(
 const rows = fc.array(fc.record({ network, verdict: fc.constantFrom(1, 2) }), { maxLength: 12 });
 
 describe('NetworkTable', () => {
-  it('finds what the smallest network around an address reports', () => {
-    fc.assert(
+  it('finds what the smallest network around an address reports', async () => {
+    await fc.assert(
       fc.property(rows, address, (given, requests) => {
         let expected = 0;
         let longest = -1;
@@ -56,8 +56,8 @@ describe('NetworkTable', () => {
     );
   });
 
-  it('finds 2 wherever any network reports it, when 2 takes precedence', () => {
-    fc.assert(
+  it('finds 2 wherever any network reports it, when 2 takes precedence', async () => {
+    await fc.assert(
       fc.property(rows, address, (given, requests) => {
         const around = given.filter((row) => contains(row.network, requests)).map(({ verdict }) => verdict);
         const table = new NetworkTable(given, (_inner, outer) => outer !== 2);

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { hasLookaround, LookaroundRegex } from '../../../../../src/shared/formats/regex/lookaround-regex.js';
 import { compileWholeText } from '../../../../../src/shared/formats/regex/metered-regex.js';
 
@@ -16,9 +16,9 @@ describe('regular expressions with lookarounds', () => {
     ),
   }));
 
-  it('find what a backtracking engine finds', () => {
+  it('find what a backtracking engine finds', async () => {
     const text = fc.string({ unit: fc.constantFrom('a', 'b', '/'), maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(pattern, pattern, text, (first, second, given) => {
         const source = `(${first})(${second})`;
         expect(new LookaroundRegex(source).exec(given), source).to.deep.equal(

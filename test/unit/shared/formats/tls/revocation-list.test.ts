@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import {
   listProblem,
@@ -42,8 +42,8 @@ describe('a revocation list', () => {
   const parsed = clients.map(({ certificate }) => new X509Certificate(certificate));
   const issuer = new X509Certificate(authority.certificate);
 
-  it('revokes exactly the certificates that it has', () => {
-    fc.assert(
+  it('revokes exactly the certificates that it has', async () => {
+    await fc.assert(
       fc.property(fc.shuffledSubarray(clients), (revoked) => {
         const [list] = listsOf(issuer, readRevocations(revocationList(authority, ...revoked)).lists);
         expect(parsed.map((one) => listProblem(one, [list!], true) === 'certificate revoked')).to.deep.equal(
@@ -54,9 +54,9 @@ describe('a revocation list', () => {
     );
   });
 
-  it('does not count once a signed byte is damaged', () => {
+  it('does not count once a signed byte is damaged', async () => {
     const der = Buffer.from(readRevocations(revocationList(authority, ...clients)).lists[0]!.der);
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.integer({ min: 4, max: der.length - 100 }),
         fc.integer({ min: 1, max: 255 }),

@@ -1,14 +1,14 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { BoundedMap } from '../../../../../src/shared/util/collections/bounded-map.js';
 
 describe('a bounded map', () => {
-  it('keeps the keys that were set last, whatever is deleted in between', () => {
+  it('keeps the keys that were set last, whatever is deleted in between', async () => {
     const steps = fc.array(fc.tuple(fc.constantFrom('set', 'set', 'set', 'delete', 'clear'), fc.nat(7)), {
       size: 'medium',
     });
-    fc.assert(
+    await fc.assert(
       fc.property(steps, (all) => {
         const map = new BoundedMap<true, number>(3);
         let expected: number[] = [];

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { changedKeys, listDifference } from '../../../../../src/shared/util/collections/differences.js';
 
@@ -12,8 +12,8 @@ const table = fc
   .map((entries) => new Map(entries));
 
 describe('listDifference', () => {
-  it('gives what is in one list only', () => {
-    fc.assert(
+  it('gives what is in one list only', async () => {
+    await fc.assert(
       fc.property(list, list, (before, after) => {
         const { removed, added } = listDifference(before, after);
         expect(removed).to.deep.equal(before.filter((one) => !after.includes(one)));
@@ -24,8 +24,8 @@ describe('listDifference', () => {
 });
 
 describe('changedKeys', () => {
-  it('gives the keys that do not have the same value in both maps, whatever the order', () => {
-    fc.assert(
+  it('gives the keys that do not have the same value in both maps, whatever the order', async () => {
+    await fc.assert(
       fc.property(table, table, (before, after) => {
         const keys = [...new Set([...before.keys(), ...after.keys()])];
         const expected = keys.filter(

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { Interner } from '../../../../../src/shared/util/collections/interner.js';
 import { SecretBytes } from '../../../../../src/shared/util/secret-bytes.js';
@@ -62,9 +62,9 @@ describe('Interner', () => {
     expect(again === rare).to.equal(false);
   });
 
-  it('always equals what it was given', () => {
+  it('always equals what it was given', async () => {
     const interner = new Interner();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.jsonValue({ maxDepth: 4 }), (value) => {
         expect(interner.of<unknown>(value)).to.deep.equal(value);
       }),

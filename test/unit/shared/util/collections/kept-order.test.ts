@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { KeptOrder } from '../../../../../src/shared/util/collections/kept-order.js';
 
@@ -10,8 +10,8 @@ describe('KeptOrder', () => {
   );
   const byRank = (a: { readonly rank: number }, b: { readonly rank: number }): number => a.rank - b.rank;
 
-  it('sorts one list after the other', () => {
-    fc.assert(
+  it('sorts one list after the other', async () => {
+    await fc.assert(
       fc.property(lists, (sequence) => {
         const order = new KeptOrder(byRank);
         for (const list of sequence) expect(order.sort(list)).to.deep.equal(list.toSorted(byRank));
@@ -19,10 +19,10 @@ describe('KeptOrder', () => {
     );
   });
 
-  it('sorts a list of which an element was replaced, is gone or has come', () => {
+  it('sorts a list of which an element was replaced, is gone or has come', async () => {
     const elements = Array.from({ length: 50 }, (_, index) => ({ rank: (index * 37) % 101 }));
     const edits = fc.array(fc.tuple(fc.nat({ max: 49 }), fc.nat({ max: 2 })), { maxLength: 12 });
-    fc.assert(
+    await fc.assert(
       fc.property(edits, (sequence) => {
         const order = new KeptOrder(byRank);
         let list = elements;

@@ -1,14 +1,14 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { LeadingCounts } from '../../../../../src/shared/util/collections/leading-counts.js';
 
 describe('LeadingCounts', () => {
-  it('keeps at most twice its size, and understates a count by at most the total divided by the size', () => {
+  it('keeps at most twice its size, and understates a count by at most the total divided by the size', async () => {
     const size = 4;
     const name = fc.oneof(fc.constantFrom('a', 'b'), fc.nat(50).map(String));
     const stream = fc.array(fc.tuple(name, fc.integer({ min: 1, max: 5 })), { maxLength: 300, size: 'max' });
-    fc.assert(
+    await fc.assert(
       fc.property(stream, (entries) => {
         const leading = new LeadingCounts(size);
         const exact = new Map<string, number>();

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { updateSorted, updateSortedArray } from '../../../../../src/shared/util/collections/update-sorted.js';
 import { listDifference } from '../../../../../src/shared/util/collections/differences.js';
 import { chunksIn, joinLists, spliceList, toList } from '../../../../../src/shared/util/collections/list.js';
@@ -8,14 +8,14 @@ const numbers = (length: number): number[] => Array.from({ length }, (_, index) 
 const isOdd = (element: number): boolean => element % 2 === 1;
 
 describe('a long list', () => {
-  it('is what an array would be after runs of splices, and tells in what it differs', () => {
+  it('is what an array would be after runs of splices, and tells in what it differs', async () => {
     const run = fc.record({
       at: fc.nat(),
       count: fc.nat(300),
       removed: fc.constantFrom(0, 1),
       adds: fc.boolean(),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(900), fc.array(run, { maxLength: 5 }), (length, runs) => {
         const [first, array] = [toList(numbers(length)), numbers(length)];
         let [list, next] = [first, length];

@@ -1,10 +1,10 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Roster } from '../../../../../src/shared/util/collections/roster.js';
 
 describe('Roster', () => {
-  it('has the members that a set would have', () => {
-    fc.assert(
+  it('has the members that a set would have', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(4), fc.boolean()), { minLength: 20 }), (steps) => {
         const members = Array.from({ length: 5 }, () => ({ rosterIndex: -1 }));
         const [roster, set] = [new Roster(), new Set<object>()];

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { shareStructure } from '../../../../../src/shared/util/collections/share-structure.js';
 
@@ -17,8 +17,8 @@ describe('shareStructure', () => {
     expect(next.hostnames).to.equal(previous.hostnames);
   });
 
-  it('always equals the next value, and is the previous one exactly when both are equal', () => {
-    fc.assert(
+  it('always equals the next value, and is the previous one exactly when both are equal', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue({ maxDepth: 4 }), fc.jsonValue({ maxDepth: 4 }), (previous, next) => {
         expect(shareStructure<unknown>(previous, next)).to.deep.equal(next);
         const copy: unknown = structuredClone(previous);

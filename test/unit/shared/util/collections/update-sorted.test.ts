@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { updateSorted } from '../../../../../src/shared/util/collections/update-sorted.js';
 import { listDifference } from '../../../../../src/shared/util/collections/differences.js';
@@ -15,8 +15,8 @@ const keyOf = (element: Element): string => element.key;
 const changes = fc.array(fc.tuple(key, fc.boolean()), { maxLength: 120 });
 
 describe('amendSorted', () => {
-  it('gives what sorting anew gives, and others are told what differs', () => {
-    fc.assert(
+  it('gives what sorting anew gives, and others are told what differs', async () => {
+    await fc.assert(
       fc.property(fc.array(changes, { maxLength: 6 }), (passes) => {
         let list: List<Element> = [];
         const all = new Map<string, Element>();

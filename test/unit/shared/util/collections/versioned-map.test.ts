@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { changedKeys } from '../../../../../src/shared/util/collections/differences.js';
 import { updateMap } from '../../../../../src/shared/util/collections/versioned-map.js';
@@ -44,8 +44,8 @@ function countAccesses(work: () => void): number {
 }
 
 describe('VersionedMap', () => {
-  it('holds what a plain map would after any changes, and leaves earlier versions alone', () => {
-    fc.assert(
+  it('holds what a plain map would after any changes, and leaves earlier versions alone', async () => {
+    await fc.assert(
       fc.property(versions, (all) => {
         let plain: ReadonlyMap<string, object> = new Map();
         let versioned = plain;
@@ -68,8 +68,8 @@ describe('VersionedMap', () => {
     );
   });
 
-  it('tells what differs between any two of its versions', () => {
-    fc.assert(
+  it('tells what differs between any two of its versions', async () => {
+    await fc.assert(
       fc.property(versions, fc.nat(), fc.nat(), (all, one, other) => {
         const made: ReadonlyMap<string, object>[] = [updateMap(new Map<string, object>(), [])];
         for (const changes of all) made.push(updateMap(made.at(-1)!, changes));

@@ -6,10 +6,10 @@ import { nodeVersionProblem, OLDEST_NODE } from '../../../../../src/shared/util/
 
 describe('nodeVersionProblem', () => {
   it('names the version that is needed and the one that is there', () => {
-    expect(nodeVersionProblem('20.20.2')).to.equal(
-      'trickster-gateway needs Node.js 24 or later; this is 20.20.2',
+    expect(nodeVersionProblem('24.24.0')).to.equal(
+      'trickster-gateway needs Node.js 26 or later; this is 24.24.0',
     );
-    expect(nodeVersionProblem('24.0.0')).to.equal(undefined);
+    expect(nodeVersionProblem('26.0.0')).to.equal(undefined);
     expect(nodeVersionProblem('100.1.0')).to.equal(undefined);
   });
 

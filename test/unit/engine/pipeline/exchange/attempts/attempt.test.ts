@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { TimerWheel } from '../../../../../../src/engine/base/time/timer-wheel.js';
 import { Attempt } from '../../../../../../src/engine/pipeline/exchange/attempts/attempt.js';
@@ -70,12 +70,12 @@ describe('the verdict on an attempt', () => {
       expect(reachability.state).to.equal('healthy');
     });
 
-  it('counts a timeout, for all users alike and once, only if the endpoint had half of it', () => {
+  it('counts a timeout, for all users alike and once, only if the endpoint had half of it', async () => {
     const phase = fc.record({
       owner: fc.constantFrom('endpoint', 'client', 'gateway'),
       ms: fc.integer({ min: 15, max: 60 }).map((ticks) => ticks * TICK_MS),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(phase, { minLength: 1, maxLength: 6 }), fc.nat(3_000), (phases, queuedMs) => {
         const trial = new Trial(false);
         const { attempt, faults, reachability } = trial;

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   areWritable,
   FieldBlock,
@@ -96,9 +96,9 @@ describe('fields with their lines', () => {
   const name = fc.constantFrom('a', 'b', 'c_d');
   const field = fc.tuple(name, fc.string({ unit: fc.constantFrom('x', ' ', 'é', 'ÿ'), maxLength: 40 }));
 
-  it('are written like a plain list after any change, or not at all without room', () => {
+  it('are written like a plain list after any change, or not at all without room', async () => {
     const change = fc.tuple(fc.constantFrom('add', 'set', 'remove', 'removeUnderscored', 'addBlock'), field);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(field), fc.array(change), fc.nat(400), (pairs, changes, room) => {
         const flat = pairs.flat();
         const written = [FieldList.encoded([...flat], fieldLinesOf(flat)), new FieldList(flat)].map(
@@ -158,8 +158,8 @@ describe('FieldList', () => {
     fc.record({ kind: fc.constant('block' as const), pairs: fc.array(pair, { maxLength: 3 }) }),
   );
 
-  it('is a list whatever of it was prepared', () => {
-    fc.assert(
+  it('is a list whatever of it was prepared', async () => {
+    await fc.assert(
       fc.property(fc.array(pair, { maxLength: 3 }), fc.array(step, { maxLength: 8 }), (base, steps) => {
         const fields = new FieldList([], new FieldBlock(flatOf(base)));
         let model = [...base];
@@ -207,10 +207,10 @@ describe('FieldBlock', () => {
 });
 
 describe('the unusual names of a list', () => {
-  it('are those of a new list with the same headers, after any edits', () => {
+  it('are those of a new list with the same headers, after any edits', async () => {
     const name = fc.constantFrom('accept', 'x-a', 'x_a', 'x.b', 'x-scheme');
     const edit = fc.tuple(fc.constantFrom('add', 'set', 'remove', 'addBlock', 'removeUnderscored'), name);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(edit), (edits) => {
         const fields = new FieldList([], new FieldBlock(['x_a', '1']));
         for (const [how, edited] of edits) {

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { PlainRequestHead } from '../../../../../../src/engine/pipeline/exchange/message/heads.js';
 import {
   decodeCheckResponse,
@@ -14,9 +14,9 @@ import {
 import { FakeExchange } from '../../../../../support/engine/fake-exchange.js';
 
 describe('messages of ext_authz', () => {
-  it('are read by another library as they were written', () => {
+  it('are read by another library as they were written', async () => {
     const names = fc.stringMatching(/^[a-z-]{1,20}$/);
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.dictionary(names, fc.string()),
         fc.webPath(),
@@ -39,10 +39,10 @@ describe('messages of ext_authz', () => {
     );
   });
 
-  it('are read as another library has written them', () => {
+  it('are read as another library has written them', async () => {
     const text = fc.stringMatching(/^[!-~]{0,40}$/);
     const value = fc.record({ name: fc.stringMatching(/^[a-z-]{1,20}$/), value: text });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(value), fc.integer({ min: 300, max: 599 }), fc.string(), (headers, code, body) => {
         const bytes = encodeVerdict({
           status: { code: 7, message: body },
@@ -69,13 +69,13 @@ describe('messages of ext_authz', () => {
     expect(decode('0a0208071000')).to.include({ allowed: false });
   });
 
-  it('never allow what is not whole', () => {
+  it('never allow what is not whole', async () => {
     const ok = encodeVerdict({
       status: { code: 0, message: 'fine' },
       okResponse: { headersToRemove: ['x'] },
     });
     expect(decodeCheckResponse(ok)).to.include({ allowed: true });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
         expect(() => decodeCheckResponse(Buffer.from(bytes))).not.to.throw();
       }),

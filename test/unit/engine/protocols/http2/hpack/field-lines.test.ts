@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { FieldBlock, type Fields } from '../../../../../../src/engine/pipeline/exchange/message/fields.js';
 import { FieldParser } from '../../../../../../src/engine/protocols/http1/field-parser.js';
 import { RawFields } from '../../../../../../src/engine/protocols/http1/raw-fields.js';
@@ -78,8 +78,8 @@ describe('HPACK blocks encoded from HTTP/1.1 fields', () => {
   const blank = fc.constantFrom('', ' ', '  ', '\t');
   const line = fc.tuple(name, blank, value, blank).map((parts) => `${parts[0]}:${parts.slice(1).join('')}`);
 
-  it('decode to the received fields, for any repetition across connections', () => {
-    fc.assert(
+  it('decode to the received fields, for any repetition across connections', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(fc.nat(1), fc.array(line, { maxLength: 8 })), { maxLength: 20 }),
         (heads) => {

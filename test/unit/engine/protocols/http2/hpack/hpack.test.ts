@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { HeaderDecoder } from '../../../../../../src/engine/protocols/http2/hpack/header-decoder.js';
 import { HeaderEncoder } from '../../../../../../src/engine/protocols/http2/hpack/header-encoder.js';
 import {
@@ -56,8 +56,8 @@ describe('Huffman code', () => {
     });
   }
 
-  it('decodes what it encodes, for every byte', () => {
-    fc.assert(
+  it('decodes what it encodes, for every byte', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 80 }), (bytes) => {
         const text = Buffer.from(bytes).toString('latin1');
         const target = Buffer.alloc(400);
@@ -224,12 +224,12 @@ describe('HeaderEncoder', () => {
       .map((text) => text.trim()),
   );
 
-  it('is decoded to what was encoded, whatever table sizes the peer requests', () => {
+  it('is decoded to what was encoded, whatever table sizes the peer requests', async () => {
     const block = fc.record({
       fields: fc.array(fc.tuple(name, value), { maxLength: 12 }),
       limits: fc.array(fc.integer({ min: 0, max: 5000 }), { maxLength: 2 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(block, { maxLength: 12 }), (blocks) => {
         const encoder = new HeaderEncoder();
         const decoder = new HeaderDecoder(1 << 24);

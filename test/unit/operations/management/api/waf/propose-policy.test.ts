@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parse } from 'yaml';
 
 import type { WafObservation } from '../../../../../../src/shared/ir/waf-finding.js';
@@ -169,7 +169,7 @@ describe('proposePolicies', () => {
     expect(valuesOf(USERS.map((user) => seen(user, '/edit', [942100])))).to.have.length(1);
   });
 
-  it('lets no single client add or widen a line', () => {
+  it('lets no single client add or widen a line', async () => {
     const request = fc.record({
       path: fc.constantFrom(
         '/',
@@ -190,7 +190,7 @@ describe('proposePolicies', () => {
       seen(user, '/edit', [942100], { oversize: ['maxBodySize', 2 ** 18] }),
       seen(user, '/a/edit', [942100]),
     ]);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(request, { maxLength: 40 }), (requests) => {
         const added = requests.map(({ path, rules, name, bytes }) =>
           seen('lone', path, rules, {
