@@ -22,7 +22,7 @@ function moduleDirectory(): string {
   const output = execFileSync('go', ['mod', 'download', '-json', `sigs.k8s.io/gateway-api@v${VERSION}`], {
     cwd: mkdtempSync(join(tmpdir(), 'gateway-api-')),
     encoding: 'utf8',
-    env: { ...process.env, GOFLAGS: '-mod=mod', GOTOOLCHAIN: 'go1.27.3' },
+    env: { ...process.env, GOFLAGS: '-mod=mod' },
   });
   return Value.Parse(Type.Object({ Dir: Type.String() }), JSON.parse(output)).Dir;
 }

@@ -4,8 +4,6 @@ set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 out=$(cd "$here/../.." && pwd)/build/flux
 cluster=$here/../cluster
-GOTOOLCHAIN=$(sed -n 's/^toolchain //p' "$cluster/go.mod")
-export GOTOOLCHAIN
 key=$(cat "$cluster/go.mod" "$here/build-flux.sh" | sha256sum | cut -c1-32)
 [ "$(cat "$out/key" 2>/dev/null)" = "$key" ] && exit 0
 

@@ -5,8 +5,6 @@ here=$(cd "$(dirname "$0")" && pwd)
 out=$(cd "$here/../.." && pwd)/build/keda
 cluster=$here/../cluster
 keda=github.com/kedacore/keda/v2@v2.21.0
-GOTOOLCHAIN=$(sed -n 's/^toolchain //p' "$cluster/go.mod")
-export GOTOOLCHAIN
 key=$(cat "$cluster/go.mod" "$here/build-keda.sh" | sha256sum | cut -c1-32)
 [ "$(cat "$out/key" 2>/dev/null)" = "$key" ] && exit 0
 

@@ -5,9 +5,6 @@ set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 bin=$(cd "$here/../.." && pwd)/build/cluster/bin
 cd "$here"
-# Go downloads the toolchain that go.mod names, also where GOTOOLCHAIN=local is configured.
-GOTOOLCHAIN=$(sed -n 's/^toolchain //p' go.mod)
-export GOTOOLCHAIN
 key=$({ go version; cat go.mod go.sum build.sh; find . -name '*.go' ! -path './internal/*_test.go' | LC_ALL=C sort | xargs cat; } | sha256sum | cut -c1-32)
 [ "$(cat "$bin/key" 2>/dev/null)" = "$key" ] && exit 0
 

@@ -8,8 +8,6 @@ if ! command -v micromamba >/dev/null; then
 fi
 hack/install-tool.sh kustomize
 version=$("$(hack/install-tool.sh argocd)" version --client --short | grep -oE '[0-9]+\.[0-9]+\.[0-9]+')
-GOTOOLCHAIN=$(sed -n 's/^toolchain //p' hack/cluster/go.mod)
-export GOTOOLCHAIN
 module=$( (cd / && go mod download -json "github.com/argoproj/argo-cd/v3@v$version") | sed -n 's/.*"Dir": "\(.*\)".*/\1/p')
 mkdir -p build/argo-cd
 cp --no-preserve=mode "${module:?cannot download Argo CD}"/manifests/crds/app[lp]*-crd.yaml build/argo-cd/
