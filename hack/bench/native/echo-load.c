@@ -27,7 +27,7 @@ struct connection {
 
 static unsigned char message[MESSAGE];
 
-static double now(void) {
+static double now() {
   struct timespec t;
   clock_gettime(CLOCK_MONOTONIC, &t);
   return t.tv_sec + t.tv_nsec * 1e-9;
@@ -78,7 +78,7 @@ static void send_message(struct connection *c) {
 }
 
 int main(int count, char **arguments) {
-  int is_udp = count == 5 && !strcmp(arguments[4], "udp");
+  bool is_udp = count == 5 && !strcmp(arguments[4], "udp");
   if (count != 4 && !is_udp) {
     fprintf(stderr, "usage: echo-load PORT CONNECTIONS SECONDS [udp]\n");
     return 2;

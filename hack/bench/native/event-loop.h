@@ -16,7 +16,7 @@ static void watch(struct watched *self, int fd, int operation, uint32_t events) 
   epoll_ctl(poller, operation, fd, &event);
 }
 
-static double now(void) {
+static double now() {
   struct timespec t;
   clock_gettime(CLOCK_MONOTONIC, &t);
   return t.tv_sec + t.tv_nsec * 1e-9;

@@ -32,8 +32,8 @@ enum { END_STREAM = 1, ACK = 1, END_HEADERS = 4 };
 
 struct connection {
   int fd;
-  int greeted;
-  int wants_write;
+  bool greeted;
+  bool wants_write;
   size_t buffered, queued;
   size_t received; /* bytes of DATA that have not been given back as window */
   unsigned char input[INPUT];
@@ -93,7 +93,7 @@ static void greet(struct connection *c) {
   /* SETTINGS_MAX_CONCURRENT_STREAMS: 1000 */
   frame(c, SETTINGS, 0, 0, "\0\3\0\0\3\350", 6);
   give_credit(c, 64 << 20);
-  c->greeted = 1;
+  c->greeted = true;
 }
 
 static void read_frames(struct connection *c) {
@@ -114,7 +114,7 @@ static void read_frames(struct connection *c) {
   memmove(c->input, c->input + at, c->buffered);
 }
 
-static void watch(struct connection *c, int wants_write) {
+static void watch(struct connection *c, bool wants_write) {
   if (c->wants_write == wants_write) return;
   c->wants_write = wants_write;
   struct epoll_event event = {.events = wants_write ? EPOLLOUT : EPOLLIN, .data.ptr = c};
@@ -122,27 +122,27 @@ static void watch(struct connection *c, int wants_write) {
 }
 
 /* Answers 0 when the connection has ended. */
-static int serve(struct connection *c, uint32_t events) {
+static bool serve(struct connection *c, uint32_t events) {
   if (events & (EPOLLIN | EPOLLHUP | EPOLLERR)) {
     ssize_t n = read(c->fd, c->input + c->buffered, INPUT - c->buffered);
-    if (n == 0 || (n < 0 && errno != EAGAIN)) return 0;
+    if (n == 0 || (n < 0 && errno != EAGAIN)) return false;
     if (n > 0) c->buffered += n;
     read_frames(c);
   }
-  if (c->queued == 0) return 1;
+  if (c->queued == 0) return true;
   ssize_t n = write(c->fd, c->output, c->queued);
-  if (n < 0 && errno != EAGAIN) return 0;
+  if (n < 0 && errno != EAGAIN) return false;
   if (n > 0) {
     c->queued -= n;
     memmove(c->output, c->output + n, c->queued);
   }
   watch(c, c->queued > 0);
-  return 1;
+  return true;
 }
 
 static void accept_all(int listener) {
   for (;;) {
-    int fd = accept4(listener, NULL, NULL, SOCK_NONBLOCK);
+    int fd = accept4(listener, nullptr, nullptr, SOCK_NONBLOCK);
     if (fd < 0) return;
     int on = 1;
     setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);

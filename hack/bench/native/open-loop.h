@@ -18,13 +18,13 @@
 
 enum { LOOP_HEAD = 4096, LOOP_GRACE_SECONDS = 5, LOOP_REPORT = 512 };
 /* In seconds: how often it is looked whether the load is over. */
-#define LOOP_CHECK 0.05
+constexpr double LOOP_CHECK = 0.05;
 
 struct client {
   struct watched watched;
   int fd;
-  int busy;
-  int good; /* the status is 200 */
+  bool busy;
+  bool good; /* the status is 200 */
   double due;
   long body_left; /* -1: the head is not complete */
   size_t head_length;
@@ -35,7 +35,7 @@ struct client {
 typedef void open_loop_done(void *context, const char *report, size_t length);
 
 static struct {
-  int running;
+  bool running;
   int port, connections, request_length;
   double rate, seconds, start, deadline;
   long total, sent, failed, answered;
@@ -53,18 +53,18 @@ static int by_value(const void *a, const void *b) {
 }
 
 /* Answers 0 when nobody listens there. */
-static int open_client(struct client *c) {
+static bool open_client(struct client *c) {
   struct sockaddr_in address = {
       .sin_family = AF_INET, .sin_port = htons(loop.port), .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
   int on = 1;
   c->fd = socket(AF_INET, SOCK_STREAM, 0);
-  if (connect(c->fd, (void *)&address, sizeof address)) return 0;
+  if (connect(c->fd, (void *)&address, sizeof address)) return false;
   setsockopt(c->fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
   watch(&c->watched, c->fd, EPOLL_CTL_ADD, EPOLLIN);
-  return 1;
+  return true;
 }
 
-static int send_request(struct client *c) {
+static bool send_request(struct client *c) {
   return write(c->fd, loop.request, loop.request_length) == loop.request_length;
 }
 
@@ -83,25 +83,24 @@ static long read_head(struct client *c, const char *bytes, size_t length) {
 }
 
 static void set_idle(struct client *c) {
-  c->busy = 0;
+  c->busy = false;
   loop.idle[loop.idle_count++] = c;
 }
 
 /* The connection is closed: opened anew, and asked again what it has not begun to answer. */
 static void reopen(struct client *c) {
-  int unanswered = c->busy && c->body_left < 0 && c->head_length == 0;
+  bool unanswered = c->busy && c->body_left < 0 && c->head_length == 0;
   close(c->fd);
-  int opened = open_client(c);
+  bool opened = open_client(c);
   if (opened && unanswered && send_request(c)) return;
   if (!c->busy) return;
   loop.failed++;
   if (opened) set_idle(c);
 }
 
-static void client_ready(struct watched *self, uint32_t events) {
+static void client_ready(struct watched *self, uint32_t) {
   static char bytes[262144];
   struct client *c = (struct client *)self;
-  (void)events;
   double t = now();
   long n = read(c->fd, bytes, sizeof bytes);
   if (n <= 0) {
@@ -117,12 +116,12 @@ static void client_ready(struct watched *self, uint32_t events) {
   set_idle(c);
 }
 
-static void send_due(void) {
+static void send_due() {
   double t = now();
   while (loop.idle_count && loop.sent < loop.total && loop.start + loop.sent / loop.rate <= t) {
     struct client *c = loop.idle[--loop.idle_count];
     c->due = loop.start + loop.sent++ / loop.rate;
-    c->busy = 1;
+    c->busy = true;
     c->body_left = -1;
     c->head_length = 0;
     /* A connection that was closed meanwhile shows when it is read. */
@@ -130,19 +129,19 @@ static void send_due(void) {
   }
 }
 
-static void free_open_loop(void) {
+static void free_open_loop() {
   for (int i = 0; i < loop.connections; i++) close(loop.clients[i].fd);
   free(loop.clients);
   free(loop.idle);
   free(loop.latencies);
 }
 
-static void finish_open_loop(void) {
+static void finish_open_loop() {
   char report[LOOP_REPORT];
   double elapsed = now() - loop.start;
   float *latencies = loop.latencies;
   long answered = loop.answered;
-  loop.running = 0;
+  loop.running = false;
   qsort(latencies, answered, sizeof *latencies, by_value);
   int length = snprintf(report, sizeof report,
                         "{\"count\":%ld,\"failed\":%ld,\"perSecond\":%.0f,\"p50\":%.0f,\"p99\":%.0f,\"p999\":%.0f}\n",
@@ -156,11 +155,11 @@ static void finish_open_loop(void) {
  * Begins what "PORT/CONNECTIONS/RATE/SECONDS/PATH" describes; `done` is called at its end. Answers 0 when it is not that,
  * one runs already or nobody listens there.
  */
-static int start_open_loop(const char *wanted, open_loop_done *done, void *context) {
+static bool start_open_loop(const char *wanted, open_loop_done *done, void *context) {
   char path[256];
-  if (loop.running) return 0;
+  if (loop.running) return false;
   int read = sscanf(wanted, "%d/%d/%lf/%lf%255[^ ]", &loop.port, &loop.connections, &loop.rate, &loop.seconds, path);
-  if (read != 5) return 0;
+  if (read != 5) return false;
   loop.request_length = snprintf(loop.request, sizeof loop.request,
                                  "GET %s HTTP/1.1\r\nHost: bench.test\r\nUser-Agent: open-loop\r\nAccept: */*\r\n"
                                  "Accept-Encoding: gzip, deflate\r\n\r\n",
@@ -178,24 +177,24 @@ static int start_open_loop(const char *wanted, open_loop_done *done, void *conte
   }
   if (loop.idle_count < loop.connections) {
     free_open_loop();
-    return 0;
+    return false;
   }
   loop.done = done;
   loop.context = context;
   loop.start = now();
   loop.deadline = loop.start + loop.seconds + LOOP_GRACE_SECONDS;
-  loop.running = 1;
-  return 1;
+  loop.running = true;
+  return true;
 }
 
-/* To be called before the event loop waits: sends what is due. Answers how long to wait; NULL: as long as it takes. */
-static const struct timespec *turn_open_loop(void) {
+/* To be called before the event loop waits: sends what is due. Returns the timeout, or nullptr for none. */
+static const struct timespec *turn_open_loop() {
   static struct timespec wait;
-  if (!loop.running) return NULL;
+  if (!loop.running) return nullptr;
   send_due();
   if (loop.answered + loop.failed >= loop.total || now() > loop.deadline) {
     finish_open_loop();
-    return NULL;
+    return nullptr;
   }
   double next = loop.sent < loop.total && loop.idle_count ? loop.start + loop.sent / loop.rate - now() : LOOP_CHECK;
   if (next > LOOP_CHECK) next = LOOP_CHECK;

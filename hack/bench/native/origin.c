@@ -33,9 +33,9 @@ struct blob {
 struct connection {
   struct watched watched;
   int fd;
-  int echoes;
-  int waits; /* for the end of an open loop */
-  int wants_write;
+  bool echoes;
+  bool waits; /* for the end of an open loop */
+  bool wants_write;
   size_t buffered;
   size_t body_left; /* of the request: skipped */
   const char *out;
@@ -50,7 +50,7 @@ static const char open_loop_path[] = "/open-loop/";
 
 static struct blob make_response(size_t size, const char *type) {
   char head[1024], date[64];
-  time_t now = time(NULL);
+  time_t now = time(nullptr);
   strftime(date, sizeof date, "%a, %d %b %Y %H:%M:%S GMT", gmtime(&now));
   int length = snprintf(head, sizeof head,
                         "HTTP/1.1 200 OK\r\n"
@@ -70,26 +70,26 @@ static struct blob make_response(size_t size, const char *type) {
   return blob;
 }
 
-static void set_wants_write(struct connection *c, int wanted) {
+static void set_wants_write(struct connection *c, bool wanted) {
   if (c->wants_write == wanted) return;
   c->wants_write = wanted;
   watch(&c->watched, c->fd, EPOLL_CTL_MOD, wanted ? EPOLLOUT : EPOLLIN);
 }
 
 /* Answers 0 when the connection has failed. */
-static int flush_output(struct connection *c) {
+static bool flush_output(struct connection *c) {
   while (c->out_left > 0) {
     ssize_t n = write(c->fd, c->out, c->out_left);
     if (n < 0) {
-      if (errno != EAGAIN) return 0;
-      set_wants_write(c, 1);
-      return 1;
+      if (errno != EAGAIN) return false;
+      set_wants_write(c, true);
+      return true;
     }
     c->out += n;
     c->out_left -= n;
   }
-  set_wants_write(c, 0);
-  return 1;
+  set_wants_write(c, false);
+  return true;
 }
 
 static void consume(struct connection *c, size_t length) {
@@ -97,11 +97,11 @@ static void consume(struct connection *c, size_t length) {
   memmove(c->input, c->input + length, c->buffered);
 }
 
-static int serve(struct connection *c);
+static bool serve(struct connection *c);
 
 static void answer_report(struct connection *c, const char *report, size_t length) {
   static char response[1024];
-  c->waits = 0;
+  c->waits = false;
   c->out = response;
   c->out_left = snprintf(response, sizeof response, "HTTP/1.1 200 OK\r\nContent-Length: %zu\r\n\r\n%.*s", length,
                          (int)length, report);
@@ -116,20 +116,20 @@ static void open_loop_ended(void *context, const char *report, size_t length) {
 
 static void answer(struct connection *c, char *head, size_t length) {
   char *target = memchr(head, ' ', length);
-  char *end = target ? memchr(target + 1, ' ', head + length - target - 1) : NULL;
+  char *end = target ? memchr(target + 1, ' ', head + length - target - 1) : nullptr;
   const struct blob *blob = &small;
   if (end && end - target > 5 && !memcmp(end - 5, "/100k", 5)) blob = &medium;
   if (end && end - target > 4 && !memcmp(end - 4, "/10m", 4)) blob = &large;
-  const struct blob *page = target ? site_response(target + 1) : NULL;
+  const struct blob *page = target ? site_response(target + 1) : nullptr;
   if (page) blob = page;
   if (strcasestr(head, "\r\nupgrade:")) {
     blob = &switching;
-    c->echoes = 1;
+    c->echoes = true;
   }
   char *body = strcasestr(head, "\r\ncontent-length:");
-  if (body) c->body_left = strtoul(body + 17, NULL, 10);
+  if (body) c->body_left = strtoul(body + 17, nullptr, 10);
   if (target && !strncmp(target + 1, open_loop_path, strlen(open_loop_path))) {
-    c->waits = 1;
+    c->waits = true;
     if (!start_open_loop(target + 1 + strlen(open_loop_path), open_loop_ended, c)) answer_report(c, "", 0);
     return;
   }
@@ -138,25 +138,25 @@ static void answer(struct connection *c, char *head, size_t length) {
 }
 
 /* Answers 0 when the connection has failed. */
-static int serve(struct connection *c) {
+static bool serve(struct connection *c) {
   for (;;) {
     /* An upload is read before its response is sent. A proxy would not reuse the connection otherwise. */
     if (c->body_left > 0) {
       size_t skipped = c->body_left < c->buffered ? c->body_left : c->buffered;
       consume(c, skipped);
       c->body_left -= skipped;
-      if (c->body_left > 0) return 1;
+      if (c->body_left > 0) return true;
     }
-    if (!flush_output(c)) return 0;
-    if (c->out_left > 0 || c->waits) return 1;
+    if (!flush_output(c)) return false;
+    if (c->out_left > 0 || c->waits) return true;
     if (c->echoes) {
-      if (c->buffered == 0) return 1;
+      if (c->buffered == 0) return true;
       ssize_t n = write(c->fd, c->input, c->buffered);
-      if (n < 0 && errno != EAGAIN) return 0;
+      if (n < 0 && errno != EAGAIN) return false;
       if (n > 0) consume(c, n);
       if (c->buffered > 0) {
-        set_wants_write(c, 1);
-        return 1;
+        set_wants_write(c, true);
+        return true;
       }
       continue;
     }
@@ -170,19 +170,19 @@ static int serve(struct connection *c) {
 }
 
 /* Answers 0 when the connection has ended. */
-static int receive(struct connection *c, uint32_t events) {
-  if (!(events & (EPOLLIN | EPOLLHUP | EPOLLERR))) return 1;
-  if (c->buffered == INPUT) return 1;
+static bool receive(struct connection *c, uint32_t events) {
+  if (!(events & (EPOLLIN | EPOLLHUP | EPOLLERR))) return true;
+  if (c->buffered == INPUT) return true;
   ssize_t n = read(c->fd, c->input + c->buffered, INPUT - c->buffered);
-  if (n == 0 || (n < 0 && errno != EAGAIN)) return 0;
+  if (n == 0 || (n < 0 && errno != EAGAIN)) return false;
   if (n > 0) c->buffered += n;
-  return 1;
+  return true;
 }
 
 static void connection_ready(struct watched *self, uint32_t events) {
   struct connection *c = (struct connection *)self;
   if (receive(c, events) && serve(c)) return;
-  if (loop.context == c) loop.context = NULL;
+  if (loop.context == c) loop.context = nullptr;
   close(c->fd);
   free(c);
 }
@@ -192,10 +192,9 @@ struct listener {
   int fd;
 };
 
-static void accept_all(struct watched *self, uint32_t events) {
-  (void)events;
+static void accept_all(struct watched *self, uint32_t) {
   for (;;) {
-    int fd = accept4(((struct listener *)self)->fd, NULL, NULL, SOCK_NONBLOCK);
+    int fd = accept4(((struct listener *)self)->fd, nullptr, nullptr, SOCK_NONBLOCK);
     if (fd < 0) return;
     int on = 1;
     setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
@@ -206,8 +205,7 @@ static void accept_all(struct watched *self, uint32_t events) {
   }
 }
 
-static void echo_datagrams(struct watched *self, uint32_t events) {
-  (void)events;
+static void echo_datagrams(struct watched *self, uint32_t) {
   static char bytes[INPUT];
   int fd = ((struct listener *)self)->fd;
   for (;;) {
@@ -224,7 +222,7 @@ static int bind_to_loopback(int fd) {
 }
 
 int main(int count, char **arguments) {
-  int is_loopback = count == 3 && !strcmp(arguments[2], "loopback");
+  bool is_loopback = count == 3 && !strcmp(arguments[2], "loopback");
   if (count != 2 && !is_loopback && (count != 3 || strcmp(arguments[2], "any"))) {
     fprintf(stderr, "usage: origin PORT [any|loopback]\n");
     return 2;
@@ -260,7 +258,7 @@ int main(int count, char **arguments) {
   watch(&listener.watched, listener.fd, EPOLL_CTL_ADD, EPOLLIN);
   for (;;) {
     struct epoll_event events[EVENTS];
-    int ready = epoll_pwait2(poller, events, EVENTS, turn_open_loop(), NULL);
+    int ready = epoll_pwait2(poller, events, EVENTS, turn_open_loop(), nullptr);
     for (int i = 0; i < ready; i++) {
       struct watched *watched = events[i].data.ptr;
       watched->on_ready(watched, events[i].events);

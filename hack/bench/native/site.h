@@ -21,9 +21,9 @@ static char site_text[SITE_BYTES];
 static size_t site_text_length;
 static unsigned long site_requests;
 
-static void open_site(void) {
+static void open_site() {
   const char *name = getenv("SITE_TEXT");
-  FILE *file = name ? fopen(name, "r") : NULL;
+  FILE *file = name ? fopen(name, "r") : nullptr;
   if (!file) return;
   site_text_length = fread(site_text, 1, sizeof site_text, file);
   fclose(file);
@@ -31,7 +31,7 @@ static void open_site(void) {
 
 static struct blob make_site_response(size_t size, const char *type, const char *caching) {
   char head[1024], date[64];
-  time_t now = time(NULL);
+  time_t now = time(nullptr);
   strftime(date, sizeof date, "%a, %d %b %Y %H:%M:%S GMT", gmtime(&now));
   int length = snprintf(head, sizeof head,
                         "HTTP/1.1 200 OK\r\n"
@@ -56,22 +56,22 @@ static const struct blob *site_file(const char *type, const char *caching, size_
     if (!file->type) *file = (struct site_file){type, caching, size, make_site_response(size, type, caching)};
     if (file->size == size && file->caching == caching && !strcmp(file->type, type)) return &file->response;
   }
-  return NULL;
+  return nullptr;
 }
 
-static const struct blob *site_count(void) {
+static const struct blob *site_count() {
   static char response[128];
   static struct blob blob = {response, 0};
   blob.length = snprintf(response, sizeof response, "HTTP/1.1 200 OK\r\nContent-Length: 20\r\n\r\n%20lu", site_requests);
   return &blob;
 }
 
-/* NULL when the path is not part of the site. */
+/* nullptr when the path is not part of the site. */
 static const struct blob *site_response(const char *path) {
-  if (site_text_length == 0) return NULL;
-  if (!strncmp(path, "/text/", 6)) return site_file("text/html", public_fields, strtoul(path + 6, NULL, 10));
-  if (!strncmp(path, "/plain/", 7)) return site_file("text/html", public_fields, strtoul(path + 7, NULL, 10));
-  if (!strncmp(path, "/image/", 7)) return site_file("image/webp", public_fields, strtoul(path + 7, NULL, 10));
-  if (!strncmp(path, "/private/", 9)) return site_file("text/html", private_fields, strtoul(path + 9, NULL, 10));
-  return strncmp(path, "/site-requests", 14) ? NULL : site_count();
+  if (site_text_length == 0) return nullptr;
+  if (!strncmp(path, "/text/", 6)) return site_file("text/html", public_fields, strtoul(path + 6, nullptr, 10));
+  if (!strncmp(path, "/plain/", 7)) return site_file("text/html", public_fields, strtoul(path + 7, nullptr, 10));
+  if (!strncmp(path, "/image/", 7)) return site_file("image/webp", public_fields, strtoul(path + 7, nullptr, 10));
+  if (!strncmp(path, "/private/", 9)) return site_file("text/html", private_fields, strtoul(path + 9, nullptr, 10));
+  return strncmp(path, "/site-requests", 14) ? nullptr : site_count();
 }
