@@ -58,7 +58,7 @@ jobs:
       - run: echo "$PARTS" >group
       - uses: actions/setup-go@v6
         with:
-          go-version-file: gateway/hack/cluster/go.mod
+          go-version: '1.27'
           cache-dependency-path: |
             gateway/hack/*/go.sum
             group

@@ -45,7 +45,7 @@ jobs:
       - uses: actions/setup-node@v7
         with: { node-version: '^26.15.1', package-manager-cache: false }
       - uses: actions/setup-go@v6
-        with: { go-version-file: hack/cluster/go.mod, cache: false }
+        with: { go-version: '1.27', cache: false }
       - run: sudo hack/install-packages.sh
       - run: make check-release IMAGE="$IMAGE"
       # The release check has used a stand-in for the base image.

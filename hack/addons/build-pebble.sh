@@ -3,7 +3,7 @@
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 out=$(cd "$here/../.." && pwd)/build/pebble
-pebble=github.com/letsencrypt/pebble/v2@v2.10.1
+pebble=github.com/letsencrypt/pebble/v2@v2.10.3
 mkdir -p "$out"
 # The end-to-end tests and the ACME tests may ask at the same time.
 exec 9>"$out/lock"

@@ -7,7 +7,7 @@ out=$(cd "$here/../.." && pwd)/build/addons
 cluster=$here/../cluster
 cert_manager=github.com/cert-manager/cert-manager@v1.21.3
 kstatus=sigs.k8s.io/cli-utils@v0.37.2
-lua=github.com/yuin/gopher-lua@v1.1.1
+lua=github.com/yuin/gopher-lua@v1.1.2
 "$here/build-pebble.sh"
 key=$(cat "$cluster/go.mod" "$here/build.sh" "$here"/*/*.go | sha256sum | cut -c1-32)
 [ "$(cat "$out/key" 2>/dev/null)" = "$key" ] && exit 0

@@ -4,7 +4,7 @@
 // Usage: browser-load CONTROL_PORT HOSTS CLIENTS RATE
 //
 // A request for /SECONDS?port=PORT at the control port runs the load for that long, and the response has the result.
-// The clients keep their connections between runs, and open new ones to PORT. It builds with Go 1.19, which Debian 12 has.
+// The clients keep their connections between runs, and open new ones to PORT.
 package main
 
 import (
@@ -173,10 +173,7 @@ type load struct {
 
 func (l *load) nextBrowser() *browser {
 	l.sent++
-	arrived := 1 + l.sent*len(l.browsers)/(arrivalSeconds*l.rate)
-	if arrived > len(l.browsers) {
-		arrived = len(l.browsers)
-	}
+	arrived := min(1+l.sent*len(l.browsers)/(arrivalSeconds*l.rate), len(l.browsers))
 	return l.browsers[l.random.Intn(arrived)]
 }
 
@@ -254,7 +251,7 @@ func main() {
 	debug.SetMemoryLimit(memoryLimit)
 	// The seed is fixed, so every contender gets the same requests.
 	l := &load{random: rand.New(rand.NewSource(1)), rate: rate}
-	for index := 0; index < clients; index++ {
+	for index := range clients {
 		l.browsers = append(l.browsers, newBrowser(index, hosts, &l.port, l.random))
 	}
 	log.Fatal(http.ListenAndServe(fmt.Sprintf("127.0.0.1:%d", control), l))

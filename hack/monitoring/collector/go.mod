@@ -1,6 +1,6 @@
 module trickstercache.org/trickster-gateway/hack/monitoring/collector
 
-go 1.26.7
+go 1.27.0
 
 require (
 	github.com/open-telemetry/opentelemetry-collector-contrib/exporter/fileexporter v0.166.0

@@ -144,15 +144,13 @@ func (l *load) run(duration time.Duration) result {
 	before := sent.Load()
 	var group sync.WaitGroup
 	for _, c := range clients {
-		group.Add(1)
-		go func() {
-			defer group.Done()
+		group.Go(func() {
 			for first := true; running.Err() == nil && (first || time.Now().Before(end)); first = false {
 				if err := l.exchange(running, c, int(sent.Add(1))); err != nil {
 					fail(err)
 				}
 			}
-		}()
+		})
 	}
 	group.Wait()
 	outcome := result{Requests: sent.Load() - before, Sample: clients[0].last}

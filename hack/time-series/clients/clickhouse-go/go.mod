@@ -1,6 +1,6 @@
 module clickhouse-client
 
-go 1.25.0
+go 1.27.0
 
 require github.com/ClickHouse/clickhouse-go/v2 v2.47.0
 

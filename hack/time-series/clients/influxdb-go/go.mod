@@ -1,6 +1,6 @@
 module trickstercache.org/trickster-gateway/hack/time-series/clients/influxdb-go
 
-go 1.26.0
+go 1.27.0
 
 require github.com/influxdata/influxdb-client-go/v2 v2.14.0
 
