@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 
@@ -131,9 +132,7 @@ func (p *pod) keys(ctx context.Context, secret *v1.SecretEnvSource, config *v1.C
 		if err != nil && (config.Optional == nil || !*config.Optional) {
 			return nil, err
 		}
-		for k, v := range c.Data {
-			data[k] = v
-		}
+		maps.Copy(data, c.Data)
 	}
 	return data, nil
 }

@@ -18,7 +18,8 @@ const component = "testcluster-agent"
 func (p *pod) say(kind, reason, message string) {
 	now := metav1.Now()
 	event := &v1.Event{
-		ObjectMeta: metav1.ObjectMeta{GenerateName: p.api.Name + ".", Namespace: p.api.Namespace},
+		GenerateName: p.api.Name + ".",
+		Namespace:    p.api.Namespace,
 		InvolvedObject: v1.ObjectReference{
 			APIVersion: "v1", Kind: "Pod", Namespace: p.api.Namespace, Name: p.api.Name, UID: p.api.UID,
 		},

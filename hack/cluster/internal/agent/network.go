@@ -86,7 +86,8 @@ func (n *network) take() (byte, error) {
 
 func (n *network) attach(s *sandbox, ip net.IP) error {
 	veth := &netlink.Veth{
-		LinkAttrs:     netlink.LinkAttrs{Name: s.link, MasterIndex: n.bridge.Attrs().Index},
+		Name:          s.link,
+		MasterIndex:   n.bridge.Attrs().Index,
 		PeerName:      "eth0",
 		PeerNamespace: netlink.NsFd(int(s.ns.Fd())),
 	}

@@ -110,10 +110,10 @@ func (n *Node) watch(ctx context.Context, factory informers.SharedInformerFactor
 }
 
 func (n *Node) register(ctx context.Context) error {
-	node := &v1.Node{ObjectMeta: metav1.ObjectMeta{
+	node := &v1.Node{
 		Name:   layout.NodeName,
 		Labels: map[string]string{v1.LabelHostname: layout.NodeName, v1.LabelOSStable: "linux"},
-	}}
+	}
 	if _, err := n.Client.CoreV1().Nodes().Create(ctx, node, metav1.CreateOptions{}); err != nil {
 		return err
 	}
@@ -196,8 +196,9 @@ func (n *Node) end(ctx context.Context, api *v1.Pod) {
 func (n *Node) bind(ctx context.Context, api *v1.Pod) {
 	n.untilItWorks(ctx, "bind pod "+api.Name, func() error {
 		return n.Client.CoreV1().Pods(api.Namespace).Bind(ctx, &v1.Binding{
-			ObjectMeta: metav1.ObjectMeta{Name: api.Name, UID: api.UID},
-			Target:     v1.ObjectReference{Kind: "Node", Name: layout.NodeName},
+			Name:   api.Name,
+			UID:    api.UID,
+			Target: v1.ObjectReference{Kind: "Node", Name: layout.NodeName},
 		}, metav1.CreateOptions{})
 	})
 }

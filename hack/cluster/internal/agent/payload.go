@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 
 	v1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -82,9 +83,7 @@ func (v *volumes) addConfigMap(ctx context.Context, files map[string]file, s *v1
 	for key, value := range config.Data {
 		data[key] = []byte(value)
 	}
-	for key, value := range config.BinaryData {
-		data[key] = value
-	}
+	maps.Copy(data, config.BinaryData)
 	return addKeys(files, data, s.Items, s.DefaultMode)
 }
 

@@ -71,8 +71,7 @@ func (c *container) ExecInContainer(ctx context.Context, _, _, _ string, argv []
 		cmd.Stderr = cmd.Stdout
 	}
 	err = c.exec(cmd)
-	var ended *exec.ExitError
-	if errors.As(err, &ended) {
+	if ended, ok := errors.AsType[*exec.ExitError](err); ok {
 		return utilexec.CodeExitError{Err: err, Code: ended.ExitCode()}
 	}
 	return err

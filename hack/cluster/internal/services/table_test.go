@@ -6,28 +6,26 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	discovery "k8s.io/api/discovery/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
-
-func pointer[T any](value T) *T { return &value }
 
 func slice(port int32, endpoints ...discovery.Endpoint) *discovery.EndpointSlice {
 	return &discovery.EndpointSlice{
-		Ports:     []discovery.EndpointPort{{Name: pointer("http"), Port: &port}},
+		Ports:     []discovery.EndpointPort{{Name: new("http"), Port: &port}},
 		Endpoints: endpoints,
 	}
 }
 
 func endpoint(address string, ready, terminating bool) discovery.Endpoint {
 	return discovery.Endpoint{Addresses: []string{address}, Conditions: discovery.EndpointConditions{
-		Ready: &ready, Serving: pointer(true), Terminating: &terminating,
+		Ready: &ready, Serving: new(true), Terminating: &terminating,
 	}}
 }
 
 func service(kind v1.ServiceType, clusterIP string) *v1.Service {
 	return &v1.Service{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "s"},
-		Spec:       v1.ServiceSpec{Type: kind, ClusterIP: clusterIP, Ports: []v1.ServicePort{{Name: "http", Port: 80}}},
+		Namespace: "ns",
+		Name:      "s",
+		Spec:      v1.ServiceSpec{Type: kind, ClusterIP: clusterIP, Ports: []v1.ServicePort{{Name: "http", Port: 80}}},
 	}
 }
 

@@ -139,9 +139,9 @@ func (c *cluster) revokeToken(ctx context.Context, query url.Values) (string, er
 	if err := accounts.Delete(ctx, name, metav1.DeleteOptions{}); err != nil {
 		return "", err
 	}
-	successor := &v1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{
+	successor := &v1.ServiceAccount{
 		Name: name, Namespace: namespace, Labels: old.Labels, Annotations: old.Annotations,
-	}}
+	}
 	if _, err := accounts.Create(ctx, successor, metav1.CreateOptions{}); err != nil {
 		return "", err
 	}

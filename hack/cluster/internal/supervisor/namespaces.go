@@ -31,7 +31,7 @@ func setUpNamespaces() error {
 	}
 	// A bridge without an address of its own takes the lowest one of its ports: with every pod that
 	// comes or goes all others would lose sight of the node until they ask for it again.
-	bridge := &netlink.Bridge{LinkAttrs: netlink.LinkAttrs{Name: layout.PodBridge, HardwareAddr: bridgeAddress}}
+	bridge := &netlink.Bridge{Name: layout.PodBridge, HardwareAddr: bridgeAddress}
 	if err := netlink.LinkAdd(bridge); err != nil {
 		return err
 	}
