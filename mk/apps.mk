@@ -1,4 +1,4 @@
-# Real applications and their own clients, through the built gateway. Needs Debian, root, pip and micromamba.
+# Real applications and their own clients, through the built gateway. Needs Debian, root, Python 3.15, Java 25, Maven 3.10 and micromamba.
 
 ##@ Other programs
 

@@ -1,6 +1,6 @@
 # HTTP/3 against clients that others wrote.
 
-AIOQUIC := build/aioquic-1.7.2
+AIOQUIC := build/aioquic-1.12.0
 
 ##@ Other programs
 
@@ -9,4 +9,4 @@ check-http3: build $(AIOQUIC) ## HTTP/3 with gtlsclient (ngtcp2-client), aioquic
 	@PYTHONPATH=$(AIOQUIC) $(RUN_TYPESCRIPT) hack/http3/main.ts
 
 $(AIOQUIC):
-	python3 -m pip install -q --target $@ aioquic==1.7.2
+	python3 -m pip install -q --target $@ aioquic==1.12.0

@@ -1,5 +1,5 @@
 # Other people's clients and backends, with their defaults, through the built gateway.
-# Needs Go, a JDK, Maven and pip. Installs the Debian packages nginx, haproxy, curl and chromium if they are missing.
+# Needs Go, JDK 25, Maven 3.10 and Python 3.15. Installs the Debian packages nginx, haproxy, curl and chromium if they are missing.
 
 ##@ Other programs
 

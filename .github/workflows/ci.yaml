@@ -66,7 +66,14 @@ jobs:
         with: { version: v1.32.4 }
       - uses: mamba-org/setup-micromamba@v3
         with: { init-shell: none }
-      - run: apt-get update && apt-get install -y --no-install-recommends default-jdk-headless maven python3-venv
+      - uses: actions/setup-java@v5
+        with: { distribution: temurin, java-version: 25 }
+      # Debian's Python and Maven are too old, and setup-python has no builds for Debian.
+      - run: |
+          micromamba create -y -q -p /opt/python -c conda-forge "python=$(cat gateway/.python-version)" pip
+          curl -fsS https://repo.maven.apache.org/maven2/org/apache/maven/apache-maven/3.10.3/apache-maven-3.10.3-bin.tar.gz | tar -xzC /opt
+          ln -s /opt/python/bin/python3 /opt/apache-maven-3.10.3/bin/mvn /usr/local/bin
+      - run: apt-get update
       # Two tests need user namespaces, and a skip fails here.
       - run: sysctl -e -w kernel.apparmor_restrict_unprivileged_userns=0
       # This timeout is shorter than the job's, so that a run that hangs still uploads its logs.

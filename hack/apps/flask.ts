@@ -55,7 +55,7 @@ def upload(name):
 export const flask: Application = {
   name: 'flask',
   async test(run) {
-    const env = { PYTHONPATH: installPython('flask==3.1.2', 'flask-login==0.6.3', 'bootstrap-flask==2.5.0') };
+    const env = { PYTHONPATH: installPython('flask==3.1.3', 'flask-login==0.6.3', 'bootstrap-flask==2.6.0') };
     const write = (name: string, content: string | Buffer): string =>
       run.directory.write(`site/${name}`, content);
     write('app.py', APPLICATION);

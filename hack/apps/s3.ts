@@ -26,7 +26,7 @@ export const s3: Application = {
       },
     });
     const gateway = await Gateway.start(run, { backendPort: port });
-    const env = { PYTHONPATH: installPython('boto3==1.45.8'), AWS_EC2_METADATA_DISABLED: 'true' };
+    const env = { PYTHONPATH: installPython('boto3==1.45.15'), AWS_EC2_METADATA_DISABLED: 'true' };
     const client = (url: string, bucket: string): Promise<string> =>
       run.exec('python3', [path.join(import.meta.dirname, 's3.py'), url, gateway.caFile, secret, bucket], {
         env,

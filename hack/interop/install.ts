@@ -31,7 +31,7 @@ export const PYTHON_PACKAGES = [
     'charset-normalizer==3.5.3',
     'idna==3.22',
   ],
-  ...['uvicorn==0.58.0', 'h11==0.16.0', 'click==8.5.1'],
+  ...['uvicorn==0.59.1', 'h11==0.16.0', 'click==8.5.1'],
 ];
 
 export function installPeers(isLong: boolean): Peers {
@@ -39,13 +39,13 @@ export function installPeers(isLong: boolean): Peers {
   const go = compiled('go', (directory) => [
     ['go', 'build', '-buildvcs=false', '-o', `${directory}/peer`, '.'],
   ]);
-  const copyLibraries = 'org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies';
+  const copyLibraries = 'org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies';
   const java = compiled('java', (directory) => [
-    ['mvn', '-q', '-B', copyLibraries, `-DoutputDirectory=${directory}`],
+    ['mvn', '-q', '-B', 'validate', copyLibraries, `-DoutputDirectory=${directory}`],
     ['javac', '-cp', `${directory}/*`, '-d', directory, 'Peer.java', 'Client.java', 'Backend.java'],
   ]);
   const tomcat = compiled('tomcat', (directory) => [
-    ['mvn', '-q', '-B', copyLibraries, `-DoutputDirectory=${directory}`],
+    ['mvn', '-q', '-B', 'validate', copyLibraries, `-DoutputDirectory=${directory}`],
     ['javac', '-cp', `${java}:${directory}/*`, '-d', directory, 'TomcatBackend.java'],
   ]);
   const env = { PYTHONPATH: installPython(...PYTHON_PACKAGES) };

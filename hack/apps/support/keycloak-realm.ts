@@ -1,7 +1,7 @@
 import path from 'node:path';
 
 import { freePort } from '../../../test/support/free-port.js';
-import { installDebian, installMaven } from './packages.js';
+import { installMaven } from './packages.js';
 import type { TestRun } from './test-run.js';
 
 const VERSION = '26.7.3';
@@ -19,7 +19,6 @@ export class KeycloakRealm {
 
   /** `origin` is the public URL. `realm` holds what differs from the defaults of a new realm. */
   static async start(run: TestRun, origin: string, realm: object): Promise<KeycloakRealm> {
-    installDebian('default-jre-headless', 'maven');
     const home = path.join(
       installMaven(`org.keycloak:keycloak-quarkus-dist:${VERSION}:tar.gz`),
       `keycloak-${VERSION}`,

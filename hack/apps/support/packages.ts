@@ -39,7 +39,9 @@ export function cachedDirectory(key: string, fill: (directory: string) => void):
 
 /** Installs PyPI packages, written as `name==version`. Returns the value for `PYTHONPATH`. */
 export function installPython(...packages: readonly string[]): string {
-  return cachedDirectory(packages.join(' '), (directory) => {
+  // Compiled modules work only with the Python that installed them.
+  const python = execFileSync('python3', ['--version'], { encoding: 'utf8' });
+  return cachedDirectory(`${packages.join(' ')} ${python}`, (directory) => {
     const options = ['-q', '--disable-pip-version-check', '--no-warn-conflicts', '--target', directory];
     install('python3', ['-m', 'pip', 'install', ...options, ...packages], { PIP_ROOT_USER_ACTION: 'ignore' });
   });
@@ -66,7 +68,7 @@ export function installConda(...packages: readonly string[]): string {
 /** Unpacks an archive from Maven Central, written as `group:artifact:version:type`. Returns its directory. */
 export function installMaven(artifact: string): string {
   return cachedDirectory(artifact, (directory) => {
-    const goal = 'org.apache.maven.plugins:maven-dependency-plugin:3.6.1:unpack';
+    const goal = 'org.apache.maven.plugins:maven-dependency-plugin:3.11.0:unpack';
     const options = [`-Dartifact=${artifact}`, `-DoutputDirectory=${directory}`];
     const markers = [`-Dproject.basedir=${directory}`, '-Dmdep.overWriteReleases=true'];
     execFileSync('mvn', ['-q', '-B', goal, ...options, ...markers], { cwd: directory, stdio: 'inherit' });

@@ -1,21 +1,7 @@
-import java.io.BufferedReader;
-import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.net.URI;
-import java.net.URLEncoder;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
+import module java.base;
+import module java.net.http;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.security.KeyStore;
-import java.security.cert.CertificateFactory;
-import java.time.Duration;
-import java.util.HashMap;
-import java.util.concurrent.Executors;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 
 /** One session. */
 class Client {
@@ -34,13 +20,12 @@ class Client {
     var tls = trustTestAuthority();
     var sessions = new HashMap<String, Client>();
     var threads = Executors.newCachedThreadPool();
-    var input = new BufferedReader(new InputStreamReader(System.in));
-    for (String line; (line = input.readLine()) != null; ) {
+    for (String line; (line = IO.readln()) != null; ) {
       var call = new Peer.Call(line);
       var session = sessions.get(call.get("session"));
       switch (call.get("command")) {
         case "open" -> sessions.put(call.get("session"), new Client(call, tls));
-        // Java 17 closes the connections when it collects the client.
+        // Java closes the connections when it collects the client.
         case "close" -> sessions.remove(call.get("session")).isClosed = true;
         default -> threads.execute(() -> session.perform(call));
       }

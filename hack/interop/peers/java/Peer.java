@@ -1,10 +1,4 @@
-import java.io.InputStream;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.zip.CRC32;
+import module java.base;
 
 /** Java's HttpClient and Jetty with their default settings. ../../call.ts has the contract. */
 public class Peer {

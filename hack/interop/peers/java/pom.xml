@@ -4,7 +4,7 @@
   <artifactId>interop</artifactId>
   <version>0</version>
   <properties>
-    <jetty.version>12.1.5</jetty.version>
+    <jetty.version>12.1.14</jetty.version>
   </properties>
   <dependencies>
     <dependency>
@@ -13,4 +13,23 @@
       <version>${jetty.version}</version>
     </dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
+        <executions>
+          <execution>
+            <goals><goal>enforce</goal></goals>
+            <configuration>
+              <rules>
+                <requireJavaVersion><version>25</version></requireJavaVersion>
+                <requireMavenVersion><version>3.10</version></requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>
