@@ -4,7 +4,7 @@
   <artifactId>interop</artifactId>
   <version>0</version>
   <properties>
-    <jetty.version>12.1.14</jetty.version>
+    <jetty.version>12.1.16</jetty.version>
   </properties>
   <dependencies>
     <dependency>
