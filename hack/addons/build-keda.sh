@@ -32,16 +32,14 @@ sed -i '/predictkube-libs/d; /^\tpConfig "/d; /^\tcase FastHTTP:/,/^\t}/c }' pkg
 # With the cluster's module versions and compiler flags, the Kubernetes libraries come from the Go build cache.
 cp "$cluster/go.mod" "$cluster/go.sum" .
 go mod edit -module "${keda%@*}"
-for module in github.com/cloudevents/sdk-go/v2@v2.16.2 github.com/expr-lang/expr@v1.17.8 \
+for module in github.com/cloudevents/sdk-go/v2@v2.16.2 github.com/expr-lang/expr@v1.18.2 \
     github.com/open-policy-agent/cert-controller@v0.16.0 github.com/rcrowley/go-metrics@v0.0.0-20250401214520-65e299d6c5c9 \
     github.com/youmark/pkcs8@v0.0.0-20240726163527-a2c0da244d78 go.uber.org/atomic@v1.12.0 \
     github.com/grpc-ecosystem/go-grpc-middleware/providers/prometheus@v1.1.1-0.20250905170011-2dc9821e1ff0 \
-    go.opentelemetry.io/otel/exporters/otlp/otlpmetric/otlpmetricgrpc@v1.44.0 \
-    go.opentelemetry.io/otel/exporters/otlp/otlpmetric/otlpmetrichttp@v1.44.0; do
+    go.opentelemetry.io/otel/exporters/otlp/otlpmetric/otlpmetricgrpc@v1.47.0 \
+    go.opentelemetry.io/otel/exporters/otlp/otlpmetric/otlpmetrichttp@v1.47.0; do
     go mod edit -require "$module"
 done
-# The cluster's version of OpenTelemetry has no newer conventions.
-sed -i 's|otel/semconv/v1.43.0|otel/semconv/v1.41.0|' pkg/metricscollector/opentelemetry.go
 go build -trimpath -ldflags '-s -w' '-gcflags=all=-l -dwarf=false' -o "$out/bin/" ./cmd/operator
 cp -r --no-preserve=mode "$upstream/config/crd/bases" "$out/crds"
 cd "$out"
