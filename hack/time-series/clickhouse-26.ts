@@ -54,7 +54,7 @@ export const CLICKHOUSE_26: Database = {
 
 async function startEngine(directory: string): Promise<Server> {
   // The engine itself needs none of the package's dependencies.
-  const packages = installPython('chdb-core==26.11.1', '--no-deps', '--no-compile');
+  const packages = installPython('chdb-core==26.12.0', '--no-deps', '--no-compile');
   rmSync(directory, { recursive: true, force: true });
   const port = await freePort();
   const stop = start('python3', [path.join(import.meta.dirname, 'chdb-server.py'), String(port), directory], {
