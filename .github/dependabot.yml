@@ -8,6 +8,8 @@ updates:
       development: { dependency-type: development }
     ignore:
       - { dependency-name: '@types/node', update-types: ['version-update:semver-major'] }
+      # See src/shared/formats/regex/metered-regex.ts.
+      - { dependency-name: re2js, versions: ['>=2.13'] }
   - package-ecosystem: npm
     directory: /hack/site
     schedule: { interval: monthly }

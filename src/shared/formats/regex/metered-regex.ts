@@ -119,7 +119,10 @@ function metered<T>(match: (text: string) => T): (text: string) => T {
       : cpuMeter.run({ cpuMs: MAX_CPU_MS - UNATTRIBUTED_MS }, () => match(text));
 }
 
-/** re2js has no way to interrupt a match, except through the text that it reads by `charCodeAt`. */
+/**
+ * re2js has no way to interrupt a match, except through the text that it reads by `charCodeAt`. From 2.13 on, it unwraps
+ * the text first, so a later version would remove the CPU limit.
+ */
 function interruptible(text: string, size: number): string {
   if (size * text.length < CHECK_STEPS) {
     cpuMeter.charge(size * text.length);
