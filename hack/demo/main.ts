@@ -21,6 +21,7 @@ async function observeUntilAdvised(dashboardUrl: string, signal: AbortSignal): P
   }
 }
 
+// oxlint-disable-next-line typescript/no-unsafe-class-instance-assignment -- its types only imitate an EventEmitter
 const stopped = Promise.race(['SIGINT', 'SIGTERM'].map((signal) => once(process, signal)));
 const gateway = new DemoGateway();
 const hasFirewall = hasModSecurity();

@@ -22,14 +22,12 @@ function kept(name: string, create: () => string): string {
 
 function privateKey(): string {
   return kept('key.pem', () =>
-    generateKeyPairSync('rsa', { modulusLength: 2048 })
-      .privateKey.export({ type: 'pkcs8', format: 'pem' })
-      .toString(),
+    generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ type: 'pkcs8', format: 'pem' }),
   );
 }
 
 export function publicKey(): string {
-  return createPublicKey(privateKey()).export({ type: 'spki', format: 'pem' }).toString();
+  return createPublicKey(privateKey()).export({ type: 'spki', format: 'pem' });
 }
 
 /** Values of `Authorization`, each with an RS256 token of another user. */

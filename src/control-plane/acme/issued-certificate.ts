@@ -46,5 +46,5 @@ export function generateKey(): KeyObject {
 }
 
 export function pemOf(key: KeyObject): string {
-  return key.export({ type: 'pkcs8', format: 'pem' }).toString();
+  return key.export({ type: 'pkcs8', format: 'pem' });
 }

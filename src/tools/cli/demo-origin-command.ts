@@ -11,6 +11,7 @@ export interface DemoOriginFlags {
 
 /** `trickster-gateway demo-origin`: a backend for trying out routes and caches. Resolves on a stop signal. */
 export async function demoOriginCommand({ port, address }: DemoOriginFlags): Promise<void> {
+  // oxlint-disable-next-line typescript/no-unsafe-class-instance-assignment -- its types only imitate an EventEmitter
   const stopped = Promise.race([once(process, 'SIGTERM'), once(process, 'SIGINT')]);
   leaveSignals();
   const origin = await DemoOrigin.listen(address, [port]).catch((cause: unknown) => {

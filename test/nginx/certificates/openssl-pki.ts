@@ -92,7 +92,7 @@ function newKey(type: CertificateOptions['key']): string {
       : type === 'ed25519'
         ? generateKeyPairSync(type)
         : generateKeyPairSync('rsa', { modulusLength: Number(type.slice('rsa:'.length)) });
-  return String(privateKey.export({ type: 'pkcs8', format: 'pem' }));
+  return privateKey.export({ type: 'pkcs8', format: 'pem' });
 }
 
 function signerOf(name: string): readonly string[] {

@@ -65,7 +65,7 @@ export function issueCertificate(request: CertificateRequest, issuer?: IssuedCer
   return {
     commonName: request.commonName,
     certificate: pem('CERTIFICATE', sequence(toBeSigned, algorithm, bitString(signature))),
-    privateKey: pair.privateKey.export({ type: 'pkcs8', format: 'pem' }).toString(),
+    privateKey: pair.privateKey.export({ type: 'pkcs8', format: 'pem' }),
   };
 }
 

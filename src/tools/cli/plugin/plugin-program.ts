@@ -82,6 +82,7 @@ export function createPlugin(exit: (code: number) => void = () => undefined): Co
     .action((flags: ClusterFlags & { readonly port?: number }) =>
       withMergedPort(flags, flags.port ?? 0, async (mgmt) => {
         process.stdout.write(`Dashboard: ${mgmt}${DASHBOARD_PATH}\nPress Ctrl-C to stop.\n`);
+        // oxlint-disable-next-line typescript/no-unsafe-class-instance-assignment -- its types only imitate an EventEmitter
         await once(process, 'SIGINT');
       }),
     );

@@ -48,10 +48,10 @@ describe('createLibraries', () => {
     const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
     const parameters = '-----BEGIN EC PARAMETERS-----\nBggqhkjOPQMBBw==\n-----END EC PARAMETERS-----\n';
     const sec1 = createPrivateKey(good.privateKey).export({ type: 'sec1', format: 'pem' });
-    expect(libraries.checkCertificate(good.certificate, `${parameters}${String(sec1)}`)).to.include({
+    expect(libraries.checkCertificate(good.certificate, `${parameters}${sec1}`)).to.include({
       ok: true,
     });
-    const other = String(privateKey.export({ type: 'sec1', format: 'pem' }));
+    const other = privateKey.export({ type: 'sec1', format: 'pem' });
     expect(libraries.checkCertificate(good.certificate, `${parameters}${other}`)).to.include({ ok: false });
   });
 
@@ -68,7 +68,7 @@ describe('createLibraries', () => {
 
   it('accepts a valid pair after one whose key has another type', () => {
     const { privateKey } = generateKeyPairSync('ed25519');
-    const otherType = String(privateKey.export({ type: 'pkcs8', format: 'pem' }));
+    const otherType = privateKey.export({ type: 'pkcs8', format: 'pem' });
     const next = issue();
     expect(libraries.checkCertificate(good.certificate, otherType)).to.include({
       problem: 'has a key that does not match the certificate',

@@ -13,7 +13,7 @@ describe('public keys of an issuer', () => {
   });
 
   it('are read from PEM', () => {
-    const pem = publicKey.export({ format: 'pem', type: 'spki' }).toString();
+    const pem = publicKey.export({ format: 'pem', type: 'spki' });
     expect(publicKeysOf(`\n${pem}`)).to.deep.equal([publicKey.export({ format: 'jwk' })]);
   });
 
