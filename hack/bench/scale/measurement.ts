@@ -82,7 +82,7 @@ export class Measurement {
     for (let look = 0; look < MAX_LOOKS && idle.cpuMs / idle.ms > IDLE_SHARE; look++) idle = await quiet();
 
     await wait(SETTLING_MS);
-    const counts = (): number[] => [...wakeUps(pid, 'MainThread'), ...wakeUps(pid, 'WorkerThread')];
+    const counts = (): number[] => [...wakeUps(pid, 'node-MainThread'), ...wakeUps(pid, 'WorkerThread')];
     const before = counts();
     const { ms } = await this.#spentOn(() => wait(WAKE_UPS_MS));
     const [main = 0, ...workers] = counts().map((count, at) => ((count - (before[at] ?? 0)) * 1000) / ms);

@@ -4,7 +4,7 @@ import { constants, getPriority, setPriority } from 'node:os';
 /** Linux gives a priority to each thread, and lists them here. */
 const THREADS = '/proc/self/task';
 /** What Node calls the threads that compile and collect garbage for all others. */
-const V8_HELPER = 'V8Worker';
+const V8_HELPER = 'node-V8Worker';
 /** Beside a busy worker, such a thread still gets a quarter of the core. */
 const NICE_STEP = 5;
 

@@ -37,7 +37,7 @@ describe('Threads of a running gateway', function () {
     const pid = gateway.pid ?? 0;
     const [started, lowered] = [1, 6].map((step) => Math.min(getPriority() + step, 19));
     try {
-      await until(() => prioritiesOf(pid, 'V8Worker').join() === String(lowered), 50, 110_000);
+      await until(() => prioritiesOf(pid, 'node-V8Worker').join() === String(lowered), 50, 110_000);
       expect(getPriority(pid)).to.equal(lowered);
       expect(prioritiesOf(pid, 'WorkerThread')).to.deep.equal([started]);
     } finally {
