@@ -5,6 +5,7 @@ import * as fc from 'fast-check';
 import type { ExplainedResponse, Explanation } from '../../../src/operations/management/api/routes.js';
 import { explainCommand } from '../../../src/tools/cli/explain-command.js';
 import { AccessFixture, BASIC, passwordOf, TestIssuer } from '../../support/access/access-fixture.js';
+import { needLoopbackRange } from '../../support/loopback.js';
 import * as k8s from '../../support/manifests.js';
 import { sendRequest } from '../../support/send-request.js';
 
@@ -217,7 +218,8 @@ describe('explain, for generated requests', function () {
     return `${backend ? 'backend' : served.status}${answer.otherReadings ? ' by another reading' : ''}`;
   }
 
-  it('says what the gateway does', async () => {
+  it('says what the gateway does', async function () {
+    needLoopbackRange(this);
     const seen = new Map<string, number>();
     for (const request of await fc.sample(requests, { seed: SEED, numRuns: ROUNDS })) {
       const outcome = await compare(request);

@@ -2,6 +2,7 @@
  * A rewrite means the same however it is written. Each row goes through the annotation, a snippet and real nginx. The
  * fixture also sends every request to the output of `migrate`, where a plain annotation is a policy's `responseRewriter`.
  */
+import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
@@ -185,7 +186,9 @@ describe('hide-headers of the ConfigMap', function () {
 
 const HEADERS_MORE = '/usr/lib/nginx/modules/ngx_http_headers_more_filter_module.so';
 
-describeNeeding('nginx with headers-more', () => existsSync(HEADERS_MORE))('nginx', function () {
+const isInstalled = () => existsSync(HEADERS_MORE) && spawnSync('nginx', ['-v']).status === 0;
+
+describeNeeding('nginx with headers-more', isInstalled)('nginx', function () {
   this.timeout(60_000);
 
   it('rewrites responses as the table expects', async () => {
