@@ -71,7 +71,7 @@ jobs:
       # Debian's Python and Maven are too old, and setup-python has no builds for Debian.
       - run: |
           micromamba create -y -q -p /opt/python -c conda-forge "python=$(cat gateway/.python-version)" pip
-          curl -fsS https://repo.maven.apache.org/maven2/org/apache/maven/apache-maven/3.10.3/apache-maven-3.10.3-bin.tar.gz | tar -xzC /opt
+          curl -fsS https://archive.apache.org/dist/maven/maven-3/3.10.3/binaries/apache-maven-3.10.3-bin.tar.gz | tar -xzC /opt
           ln -s /opt/python/bin/python3 /opt/apache-maven-3.10.3/bin/mvn /usr/local/bin
       - run: apt-get update
       # Two tests need user namespaces, and a skip fails here.
