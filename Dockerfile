@@ -19,7 +19,7 @@ FROM node:26.15.1-trixie-slim
 # `make publish-image` adds the repository and the commit.
 LABEL org.opencontainers.image.title="trickster-gateway" \
   org.opencontainers.image.description="A Kubernetes Gateway API and Ingress controller with a built-in caching proxy" \
-  org.opencontainers.image.version="0.14.0" \
+  org.opencontainers.image.version="0.15.0-rc.1" \
   org.opencontainers.image.licenses="Apache-2.0"
 # The web application firewall, and the allocator of its inspector processes. The licences are in /usr/share/doc/*/copyright.
 RUN apt-get update \

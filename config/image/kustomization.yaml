@@ -5,4 +5,4 @@ kind: Component
 images:
   - name: trickster-gateway
     newName: trickster-gateway
-    newTag: 0.14.0
+    newTag: 0.15.0-rc.1

@@ -40,7 +40,7 @@ spec:
             value: '0'
       containers:
         - name: trickster-gateway
-          image: trickster-gateway:0.14.0
+          image: trickster-gateway:0.15.0-rc.1
           args: [run, --config, /etc/trickster-gateway/trickster-gateway.yaml]
           env:
             # Without apiVersion, `kubectl apply --server-side` would conflict with an earlier client-side apply.

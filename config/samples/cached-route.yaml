@@ -21,7 +21,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: origin
-          image: trickster-gateway:0.14.0
+          image: trickster-gateway:0.15.0-rc.1
           args: [demo-origin, --port, '8080']
           ports:
             - { name: http, containerPort: 8080 }

@@ -149,8 +149,7 @@ const COMMON: readonly Manifest[] = [
 const CONFIGURATION = {
   kubernetes: {
     defaults: { filters: true },
-    // The previous release has another default. The changelog asks its users to try this one first.
-    ingress: { controllers: ['k8s.io/ingress-nginx'], nginx_strict: true },
+    ingress: { controllers: ['k8s.io/ingress-nginx'] },
   },
   listeners: { '8080': { trusted_proxies: ['127.0.0.1'] } },
 };

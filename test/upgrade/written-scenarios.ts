@@ -15,8 +15,7 @@ import { BACKEND_PORT, type Manifest, type Probe, type Scenario } from './scenar
 const CONFIGURATION = {
   kubernetes: {
     defaults: { filters: true },
-    // The previous release has another default. The changelog asks its users to try this one first.
-    ingress: { controllers: ['k8s.io/ingress-nginx'], nginx_strict: true },
+    ingress: { controllers: ['k8s.io/ingress-nginx'] },
   },
 };
 /** The other sections need a cluster or another server, or do not concern requests. */

@@ -2,7 +2,7 @@
 # Builds the previous release from git history into build/previous-release, with its own dependencies and Node.js.
 # `prepare.sh COMMIT DIRECTORY` builds another release.
 set -eu
-commit=${1:-c690a06ee484388e38365bfcaeb2ac790bc99c08} # 0.13.0
+commit=${1:-864b6fc83b4e6be101461167b3c9c147ad4f84a2} # 0.14.0
 cd "$(dirname "$0")/../../.."
 out=${2:-build/previous-release}
 [ "$(cat "$out/commit" 2>/dev/null)" = "$commit" ] && exit 0
