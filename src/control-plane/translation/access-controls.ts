@@ -185,7 +185,24 @@ function selectControls(rule: HttpRule, sources: RuleSources): SelectedControls 
   // A control that is attached twice runs once, for its most trusted owner.
   const isFirst = ({ key }: RuleControl, index: number) =>
     running.findIndex((one) => one.key === key) === index;
-  return { running: running.filter(isFirst), skipped, controls };
+  return { running: withListsFirst(running.filter(isFirst), controls), skipped, controls };
+}
+
+const LISTS_AND_LIMITS: readonly AccessControl['type'][] = ['ip-acl', 'geoip', 'rate-limit'];
+
+/** An owner's lists and limits precede its logins, whichever policy has them. Otherwise they would not slow guessing. */
+function withListsFirst(
+  steps: readonly RuleControl[],
+  attached: readonly AttachedControl[],
+): readonly RuleControl[] {
+  const lists = new Set(
+    attached.flatMap(({ control }) => (LISTS_AND_LIMITS.includes(control.type) ? control.key : [])),
+  );
+  const positionOf = (step: RuleControl): number => {
+    const login = steps.findIndex((one) => one.owner === step.owner && authenticates(one));
+    return Math.min(steps.indexOf(step), lists.has(step.key) && login >= 0 ? login - 0.5 : Infinity);
+  };
+  return steps.toSorted((a, b) => positionOf(a) - positionOf(b));
 }
 
 /** A redirect to another path can name a private link. In ingress-nginx, every redirect precedes authentication. */

@@ -57,9 +57,9 @@ a rewrite before ExternalAuth:
   - rate-limit/shop/route-0/0 identified
 TricksterFilters among other filters: fails closed
 a filter of the Gateway and built-in checks of the route:
+  - ip-acl/shop/route-0
   - authentication/shop/route-1
   - seal
-  - ip-acl/shop/route-0
   - filter/shop/one
 a filter of the Gateway and a snippet of the route: fails closed
 a filter of the Gateway and a service of the route: fails closed
@@ -107,9 +107,9 @@ every stage, Late:
   - request-headers
 an Early filter of the Gateway and a service of the route:
   - filter/shop/one
+  - ip-acl/shop/route-0
   - authentication/shop/route-1
   - seal
-  - ip-acl/shop/route-0
 a Late filter of the Gateway and a snippet of the route:
   - snippets/shop/route-0
   - filter/shop/one
@@ -126,8 +126,8 @@ a snippet of the Gateway and a service of the route:
   - seal
   - snippet-proxy-headers
 a limit of the Gateway and a snippet of the route:
-  - authentication/shop/gateway-1
   - rate-limit/shop/gateway-0/0 anonymous
+  - authentication/shop/gateway-1
   - rate-limit/shop/gateway-0/0 identified
   - snippets/shop/route-0
   - seal
