@@ -775,8 +775,8 @@ spec:
                           maxLength: 1024
                           type: string
                         audiences:
-                          description: The aud claim must contain one of these values. Without this field and requiredClaims, tokens
-                            that have an audience are refused.
+                          description: The aud claim must contain one of these values. Without this field, tokens that have an audience
+                            are refused, unless requiredClaims has values for aud, azp or client_id.
                           maxItems: 64
                           x-kubernetes-list-type: atomic
                           type: array

@@ -99,7 +99,7 @@ const BY_REASON = {
   ListenerLimit: degraded(
     'Lower requestBody.maxSize, or raise max_request_body_size_bytes in the configuration file.',
   ),
-  NoAudienceOrClaim: degraded('Set audiences or requiredClaims in the policy.'),
+  NoAudienceOrClaim: degraded('Set audiences in the policy, or require a value of aud, azp or client_id.'),
   NoEffect: ignored(
     'Correct the field in the message, or delete the policy. A key without a value is ignored.',
   ),

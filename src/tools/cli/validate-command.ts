@@ -17,7 +17,7 @@ import {
 } from '../../control-plane/graph/policies/foreign/foreign-targets.js';
 import { NGINX_CONTROLLER } from '../../control-plane/ingress/settings.js';
 import { controlWarnings } from '../../options/access-controls/configured-controls.js';
-import { restrictsByClaim, toRequirements } from '../../shared/formats/credentials/claim-checks.js';
+import { namesApplication, toRequirements } from '../../shared/formats/credentials/claim-checks.js';
 import { appendTo } from '../../shared/util/collections/collections.js';
 import { count } from '../../shared/util/text/format-text.js';
 import { withDefaultAge } from '../diff/apply-objects.js';
@@ -217,9 +217,9 @@ function optionWarnings(options: Options, file = ''): readonly FileProblem[] {
 function authenticatorWarnings({ authenticators }: Options, file = ''): readonly FileProblem[] {
   return Object.entries(authenticators).flatMap(([name, { provider, jwt }]) => {
     if (provider !== 'jwt' || !jwt) return [];
-    if (restrictsByClaim(toRequirements(jwt.required_claims)) || (jwt.audiences ?? []).length > 0) return [];
+    if (namesApplication(toRequirements(jwt.required_claims)) || (jwt.audiences ?? []).length > 0) return [];
     const message =
-      'checks neither audiences nor required_claims, so it refuses every token that has an aud claim';
+      'checks neither audiences nor a value of aud, azp or client_id in required_claims, so it refuses every token that has an aud claim';
     return [{ severity: 'warning', file, path: `authenticators.${name}.jwt`, message } as const];
   });
 }

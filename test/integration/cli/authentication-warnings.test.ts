@@ -35,18 +35,19 @@ describe('validate, for JWT authentication', () => {
   it('warns of a policy that checks neither audience nor a claim', () => {
     const standardInput = manifests('issuer: login');
     const { text, exitCode } = validateCommand(['-'], { standardInput });
-    expect(text).to.match(/warning.*spec\.authentication\.jwt checks neither audiences nor requiredClaims/);
+    expect(text).to.match(/warning.*spec\.authentication\.jwt checks neither audiences nor a value of aud/);
     expect([exitCode, validateCommand(['-'], { standardInput, strict: true }).exitCode]).to.deep.equal([
       0, 1,
     ]);
   });
 
-  it('warns of a policy that requires only exp', () => {
-    const { text } = validateCommand(['-'], { standardInput: manifests('requiredClaims: [{claim: exp}]') });
-    expect(text).to.include('checks neither');
-  });
+  for (const claim of ['{claim: exp}', '{claim: azp}', '{claim: groups, values: [staff]}'])
+    it(`warns of a policy that requires only ${claim}`, () => {
+      const { text } = validateCommand(['-'], { standardInput: manifests(`requiredClaims: [${claim}]`) });
+      expect(text).to.include('checks neither');
+    });
 
-  for (const check of ['audiences: [shop]', 'requiredClaims: [{claim: client_id}]'])
+  for (const check of ['audiences: [shop]', 'requiredClaims: [{claim: client_id, values: [shop]}]'])
     it(`does not warn of a policy with ${check}`, () => {
       const { text, exitCode } = validateCommand(['-'], { standardInput: manifests(check) });
       expect(exitCode, text).to.equal(0);
@@ -62,7 +63,7 @@ describe('validate, for JWT authentication', () => {
     );
     const { text } = validateCommand(['-'], { standardInput: manifests('audiences: [shop]'), config });
     rmSync(directory, { recursive: true });
-    expect(text).to.include('authenticators.sso.jwt checks neither audiences nor required_claims');
+    expect(text).to.include('authenticators.sso.jwt checks neither audiences nor a value of aud');
   });
 });
 

@@ -26,7 +26,7 @@ export const tricksterTrafficConditions = {
       'NoAudienceOrClaim',
       aboutField(
         field,
-        'checks neither audiences nor requiredClaims, so it refuses every token that has an aud claim',
+        'checks neither audiences nor a value of aud, azp or client_id in requiredClaims, so it refuses every token that has an aud claim',
       ),
     ),
   /** A warning: the operator's limit is lower, and applies. */

@@ -90,7 +90,7 @@ export const jwtSchema = Type.Optional(
     {
       issuer: text('The required value of the iss claim.'),
       audiences: texts(
-        'The aud claim must contain one of these values. Without this field and requiredClaims, tokens that have an audience are refused.',
+        'The aud claim must contain one of these values. Without this field, tokens that have an audience are refused, unless requiredClaims has values for aud, azp or client_id.',
       ),
       algorithms: Type.Optional(
         atomicList(oneOf(JWT_ALGORITHMS), {
@@ -152,7 +152,7 @@ const jwtSection = section(
     ),
     audiences: optionalList(
       readName,
-      'The `aud` claim must contain one of these values. Without this key and `required_claims`, tokens that have an audience are refused.',
+      'The `aud` claim must contain one of these values. Without this key, tokens that have an audience are refused, unless `required_claims` has values for `aud`, `azp` or `client_id`.',
     ),
     algorithms: optionalList(readAlgorithm, 'The allowed signature algorithms.', 'all asymmetric algorithms'),
     keys_url: optional(readAddress, "The URL of the issuer's key set (JWKS)."),

@@ -12,7 +12,7 @@ import {
 } from '../../../engine/pipeline/exchange/authentication/authenticator.js';
 import { quoted } from '../authenticator.js';
 import { ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
-import { restrictsByClaim } from '../../../shared/formats/credentials/claim-checks.js';
+import { namesApplication } from '../../../shared/formats/credentials/claim-checks.js';
 import { IdentityFields } from '../../../engine/pipeline/exchange/message/identity-fields.js';
 import {
   headerOf,
@@ -39,7 +39,7 @@ import { TokenVerifier } from './token-verifier.js';
 export interface TrustedIssuer {
   /** If undefined, any issuer is accepted. */
   readonly issuer: string | undefined;
-  /** The token must name one of these audiences. If empty, it must have none, unless a required claim decides. */
+  /** The token must name one of these audiences. If empty, it must have none, unless a required claim names the application. */
   readonly audiences: readonly string[];
   readonly keys: SigningKeys;
 }
@@ -177,7 +177,7 @@ export class JwtAuthenticator implements Authenticator {
     if (
       payload.aud !== undefined &&
       audiences.length === 0 &&
-      !restrictsByClaim(this.#options.requiredClaims)
+      !namesApplication(this.#options.requiredClaims)
     )
       throw new (jose().errors.JWTClaimValidationFailed)('no audience is configured', payload, 'aud');
   }

@@ -69,9 +69,15 @@ const SHARED_CLAIMS = new Set([
   ...['pipeline_source', 'repository_visibility', 'runner_environment'],
 ]);
 
-/** Whether a claim other than `exp` is required. Requiring `exp` only rejects tokens that never expire. */
-export function restrictsByClaim(required: readonly Requirement[] = []): boolean {
-  return required.some(({ claim }) => claim !== 'exp');
+const APPLICATION_CLAIMS = ['aud', 'azp', 'client_id'];
+
+/** Whether a required value replaces `audiences`. The tokens of other applications can have any other claim, such as a group. */
+export function namesApplication(
+  required: readonly { readonly claim: string | undefined; readonly values?: Requirement['values'] }[] = [],
+): boolean {
+  return required.some(
+    ({ claim = '', values = [] }) => APPLICATION_CLAIMS.includes(claim) && values.length > 0,
+  );
 }
 
 /**

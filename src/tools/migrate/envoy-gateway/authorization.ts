@@ -5,13 +5,14 @@ import { BlockList, isIPv6 } from 'node:net';
 import { isNetwork } from '../../../shared/formats/network/network-list.js';
 import type { AddressRule } from '../../../shared/ir/snippet.js';
 import { escapeRegex } from '../../../shared/util/text/format-text.js';
-import { type Fields, nonEmpty } from '../conversion.js';
+import { nonEmpty } from '../conversion.js';
 import type { SpecReader } from '../spec-reader.js';
 
 /** What the token of one provider must contain. */
 export interface TokenRequirement {
   readonly provider: string | undefined;
-  readonly requiredClaims: readonly Fields[] | undefined;
+  readonly requiredClaims:
+    readonly { readonly claim: string | undefined; readonly values: readonly string[] }[] | undefined;
   readonly requiredScopes: readonly string[] | undefined;
 }
 

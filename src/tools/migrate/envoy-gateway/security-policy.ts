@@ -1,6 +1,7 @@
 /** Converts Envoy Gateway's SecurityPolicy. Whatever it has beyond CORS restricts access, so any loss closes the target. */
 
 import { GATEWAY_GROUP } from '../../../control-plane/apis/groups.js';
+import { namesApplication } from '../../../shared/formats/credentials/claim-checks.js';
 import { parseDuration } from '../../../shared/util/text/duration.js';
 import { compact, ENVOY_GROUP, type Fields, nonEmpty, POLICY_GROUP } from '../conversion.js';
 import { corsList, FORWARDED_HEADERS } from '../rule-filters.js';
@@ -180,7 +181,7 @@ function tokensOf(
   }
   if (first.issuer.audiences && others.some(({ issuer }) => !issuer.audiences))
     jwt.differs('providers', 'without audiences get those of the first provider');
-  if (!first.issuer.audiences && required?.requiredClaims === undefined)
+  if (!first.issuer.audiences && !namesApplication(required?.requiredClaims))
     jwt.differs('providers', 'without audiences refuse tokens that have an aud claim: list the audiences');
   return {
     ...first.issuer,

@@ -1,6 +1,6 @@
 import { aboutField, type Message, problemsIn } from '../../../../shared/causes/problem-message.js';
 import { ADDRESS_CONTROLS, controlFieldsOf } from '../../../../controls/definitions.js';
-import { restrictsByClaim } from '../../../../shared/formats/credentials/claim-checks.js';
+import { namesApplication } from '../../../../shared/formats/credentials/claim-checks.js';
 import { parseSize } from '../../../../shared/util/text/size.js';
 import { isImplied } from '../../../apis/ingress/implied-names.js';
 import type { Condition } from '../../../apis/meta.js';
@@ -131,7 +131,7 @@ function ineffectiveParts(
 /** Warns of an issuer whose tokens are refused if they have an audience, as most do. */
 function audienceWarnings({ authentication }: Spec): readonly Condition[] {
   const jwt = authentication?.jwt;
-  if (!jwt || restrictsByClaim(jwt.requiredClaims)) return [];
+  if (!jwt || namesApplication(jwt.requiredClaims)) return [];
   const field = 'spec.authentication.jwt';
   const { audiences: usual = [], additionalIssuers = [] } = jwt;
   if (usual.length === 0) return [tricksterTrafficConditions.noAudience(field)];

@@ -127,7 +127,12 @@ describe('bearer tokens', () => {
     [{ aud: 'other' }, [], false],
     [{ aud: ['other'] }, [{ claim: 'exp', values: [] }], false],
     [{ aud: undefined }, [], true],
-    [{ aud: 'other' }, [{ claim: 'sub', values: [] }], true],
+    [{ aud: 'other' }, [{ claim: 'sub', values: [] }], false],
+    [{ aud: 'other', groups: ['staff'] }, [{ claim: 'groups', values: ['staff'] }], false],
+    [{ aud: 'other', azp: 'other' }, [{ claim: 'azp', values: [] }], false],
+    [{ aud: ['other', 'shop'] }, [{ claim: 'aud', values: ['shop'] }], true],
+    [{ aud: 'account', azp: 'shop' }, [{ claim: 'azp', values: ['shop'] }], true],
+    [{ aud: 'account', client_id: 'shop' }, [{ claim: 'client_id', values: ['shop'] }], true],
   ] as const)
     it(`with ${JSON.stringify(claims)} are ${isAllowed ? 'accepted' : 'refused'} without audiences, if ${JSON.stringify(requiredClaims)} is required`, async () => {
       const token = await first.sign(claims as JWTPayload);
