@@ -4,10 +4,12 @@ import type {
   GatewayStatus,
   ListenerSetStatus,
   ListenerStatus,
+  PlannedStatus,
   StatusPlan,
 } from '../planning/status-plan.js';
 import type { ApplyResult } from '../../shared/ir/proxy-engine.js';
 import { servingConditions } from './status-conditions.js';
+import { objectKey } from './status-key.js';
 import { SERVED_KINDS, mapSame, mapStatuses } from './statuses-of-kind.js';
 
 /**
@@ -15,9 +17,10 @@ import { SERVED_KINDS, mapSame, mapStatuses } from './statuses-of-kind.js';
  * programmed if all its sockets serve. Unchanged statuses keep their identity.
  */
 export function overlayApplyResult(plan: StatusPlan, result: ApplyResult): StatusPlan {
-  return mapServed(plan, (status) => {
+  return mapServed(plan, (status, object) => {
+    const owner = `${object.kind}/${objectKey(object)}`;
     const listeners = mapSame(status.listeners, (listener) =>
-      overlayListener(overlayHttp3(listener, result), result),
+      overlayListener(overlayHttp3(listener, result), owner, result),
     );
     if (listeners === status.listeners) return status;
     return { ...status, listeners, conditions: replaceCondition(status.conditions, summary(listeners)) };
@@ -36,18 +39,26 @@ export function overlayRejection(plan: StatusPlan, problem: string): StatusPlan 
 
 function mapServed(
   plan: StatusPlan,
-  change: <S extends GatewayStatus | ListenerSetStatus>(status: S) => S,
+  change: <S extends GatewayStatus | ListenerSetStatus>(status: S, object: PlannedStatus['object']) => S,
 ): StatusPlan {
-  return mapStatuses(plan, SERVED_KINDS, (status) =>
-    status.shape === 'gateway' || status.shape === 'listenerset' ? change(status) : status,
+  return mapStatuses(plan, SERVED_KINDS, (status, object) =>
+    status.shape === 'gateway' || status.shape === 'listenerset' ? change(status, object) : status,
   );
 }
 
-function overlayListener(listener: ListenerStatus, { listeners }: ApplyResult): ListenerStatus {
+function overlayListener(
+  listener: ListenerStatus,
+  owner: string,
+  { listeners }: ApplyResult,
+): ListenerStatus {
   for (const socket of listener.sockets) {
     const outcome = listeners.get(socket);
-    if (outcome?.state === 'serving') continue;
     const { name } = listener;
+    if (outcome?.state === 'serving') {
+      const refusal = outcome.refusals?.get(`${owner}/${name}`);
+      if (refusal === undefined) continue;
+      return lower(listener, servingConditions.invalid(`Listener ${name}`, refusal));
+    }
     const condition =
       outcome === undefined
         ? servingConditions.pending(`Listener ${name}`)

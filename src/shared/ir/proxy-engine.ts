@@ -22,6 +22,11 @@ export interface ApplyResult {
 }
 
 export type ListenerOutcome =
-  /** `http3Problem`: why only TCP is served although HTTP/3 is turned on. */
-  | { readonly state: 'serving'; readonly http3Problem?: string }
+  | {
+      readonly state: 'serving';
+      /** Why only TCP is served although HTTP/3 is turned on. */
+      readonly http3Problem?: string;
+      /** Why some servers of the socket are not served, by the names in `Server.listeners`. */
+      readonly refusals?: ReadonlyMap<string, string>;
+    }
   | { readonly state: 'failed'; readonly code: string; readonly message: string };

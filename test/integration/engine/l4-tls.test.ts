@@ -2,6 +2,7 @@ import { type ConnectionOptions, TLSSocket } from 'node:tls';
 
 import { expect } from 'chai';
 
+import type { TlsParameters } from '../../../src/shared/formats/tls/tls-parameters.js';
 import type { Server } from '../../../src/shared/ir/listener.js';
 import type { UpstreamTls } from '../../../src/shared/ir/tls.js';
 import type { Upstream } from '../../../src/shared/ir/upstream.js';
@@ -35,6 +36,15 @@ streamSuite('TLS listeners without HTTP', ({ fixture, cleanUp, transport }) => {
   });
 
   const certificates = [toCertificate(CERTIFICATE, atGateway)];
+
+  /** The fallback transports serve a stream only without the tickets of TLS 1.3, which Node.js cannot turn off. */
+  function terminating(parameters: TlsParameters = {}): Server {
+    const maxVersion = transport === 'epoll' ? 'TLSv1.3' : 'TLSv1.2';
+    return {
+      ...streamServer([STREAM], { hostname: 't.example.test' }),
+      tls: { certificates: [CERTIFICATE], parameters: { maxVersion, ...parameters } },
+    };
+  }
 
   async function serve(servers: readonly Server[], upstreams: readonly Upstream[]): Promise<void> {
     await fixture().serve({
@@ -155,10 +165,7 @@ streamSuite('TLS listeners without HTTP', ({ fixture, cleanUp, transport }) => {
 
   it('ends TLS and relays what is within', async () => {
     const origin = await plain('plain ');
-    await serve(
-      [streamServer([STREAM], { hostname: 't.example.test', certificate: CERTIFICATE })],
-      [streamUpstream(STREAM, [origin.port])],
-    );
+    await serve([terminating()], [streamUpstream(STREAM, [origin.port])]);
     const one = client('t.example.test');
     one.socket.write('PING');
     await one.receives('plain PING');
@@ -197,7 +204,7 @@ streamSuite('TLS listeners without HTTP', ({ fixture, cleanUp, transport }) => {
           hostname: 'h.example.test',
           tls: { certificates: [CERTIFICATE] },
         },
-        streamServer([STREAM], { hostname: 't.example.test', certificate: CERTIFICATE }),
+        terminating(),
       ],
     });
     await fixture().serve({
@@ -215,15 +222,9 @@ streamSuite('TLS listeners without HTTP', ({ fixture, cleanUp, transport }) => {
 
   it('sends session tickets only if resumption is on, because a client may close without reading them', async () => {
     const origin = await plain('ended');
-    const server = streamServer([STREAM], { hostname: 't.example.test', certificate: CERTIFICATE });
-    // Node.js cannot turn off the tickets of TLS 1.3.
-    const maxVersion = transport === 'epoll' ? 'TLSv1.3' : 'TLSv1.2';
-    const getsTicket = async (parameters: { resumesSessions?: true }): Promise<boolean> => {
-      await serve(
-        [{ ...server, tls: { ...server.tls!, parameters } }],
-        [streamUpstream(STREAM, [origin.port])],
-      );
-      const peer = client('t.example.test', { maxVersion });
+    const getsTicket = async (parameters: TlsParameters): Promise<boolean> => {
+      await serve([terminating(parameters)], [streamUpstream(STREAM, [origin.port])]);
+      const peer = client('t.example.test');
       await peer.receives('ended');
       return peer.socket instanceof TLSSocket && peer.socket.getTLSTicket() !== undefined;
     };
@@ -240,10 +241,7 @@ streamSuite('TLS listeners without HTTP', ({ fixture, cleanUp, transport }) => {
 
     async function encryptedAgain(settings: UpstreamTls): Promise<StreamOrigin> {
       const started = await secret('again ');
-      await serve(
-        [streamServer([STREAM], { hostname: 't.example.test', certificate: CERTIFICATE })],
-        [streamUpstream(STREAM, [started.port], { tls: settings })],
-      );
+      await serve([terminating()], [streamUpstream(STREAM, [started.port], { tls: settings })]);
       return started;
     }
 

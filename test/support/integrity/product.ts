@@ -86,7 +86,7 @@ export class Product {
 
   #objects(): readonly object[] {
     return [
-      ...gatewayObjects(this.ports, this.#options.identity),
+      ...gatewayObjects(this.ports, this.#options),
       ...serviceObjects(this.#options.services),
       ...ROUTES.flatMap((route) => [httpRoute(route, this.#revision), ...policies(route)]),
       ...seriesObjects(),
@@ -97,14 +97,17 @@ export class Product {
 const service = (name: ServiceName): object => ({ name, port: 80 });
 const listener = (sectionName: string): object => ({ name: 'integrity', sectionName });
 
-function gatewayObjects(ports: Ports, { cert, key, ca }: ProductOptions['identity']): readonly object[] {
+function gatewayObjects(ports: Ports, { identity, transport }: ProductOptions): readonly object[] {
+  const { cert, key, ca } = identity;
+  // The fallback transports serve TLS 1.3 streams only with session tickets, which these clients read.
+  const options = transport === 'auto' ? {} : { 'trickstercache.org/session-resumption': 'true' };
   const tls = { mode: 'Terminate', certificateRefs: [{ name: 'identity' }] };
   const listeners = [
     { name: 'http', port: ports.http, protocol: 'HTTP' },
     { name: 'https', port: ports.https, protocol: 'HTTPS', tls },
     { name: 'tcp', port: ports.tcp, protocol: 'TCP' },
     { name: 'passthrough', port: ports.passthrough, protocol: 'TLS', tls: { mode: 'Passthrough' } },
-    { name: 'terminate', port: ports.terminate, protocol: 'TLS', tls },
+    { name: 'terminate', port: ports.terminate, protocol: 'TLS', tls: { ...tls, options } },
   ];
   const relay = (name: string, to: ServiceName): object => ({
     parentRefs: [listener(name)],

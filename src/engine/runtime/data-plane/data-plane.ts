@@ -283,6 +283,7 @@ export class DataPlane {
   #createRevisions(contexts: SecureContexts): Revisions {
     const runtimes = new ListenerRuntimes({
       contexts,
+      transport: this.#init.transport.name,
       slotOf: this.#http.controlSlots.slotOf,
       onFault: (server, problem) => {
         this.#init.logger.warn({ server, problem }, 'certificates cannot be used');

@@ -10,14 +10,17 @@ import { StreamDestination } from '../../protocols/l4/stream-destination.js';
 import { HostTable } from '../../pipeline/routing/host-table.js';
 import { CertificateChoice } from '../../transport/tls/certificate-choice.js';
 import type { SecureContexts } from '../../transport/tls/secure-contexts.js';
+import type { Transport } from '../../transport/transport.js';
 
 interface Compiled {
-  readonly servers: readonly TlsServer[];
+  readonly servers: readonly CompiledServer[];
   readonly runtime: ListenerRuntime;
 }
 
 interface CompiledServer extends TlsServer {
   readonly certificates: readonly (Certificate | undefined)[];
+  /** Why this transport does not serve it. */
+  readonly refusal: string | undefined;
 }
 
 /** Few enough to create within a few ms, as OpenSSL parses the certificates of each. */
@@ -28,6 +31,7 @@ const HTTP_ALPN = ['h2', 'http/1.1', 'http/1.0'];
 
 export interface ListenerRuntimeOptions {
   readonly contexts: SecureContexts;
+  readonly transport: Transport['name'];
   /** Streams use the same compiled access controls as requests. */
   readonly slotOf: (control: string) => ControlSlot;
   /**
@@ -68,8 +72,8 @@ export class ListenerRuntimes {
   *#compileServers(
     { servers }: Listener,
     all: ReadonlyMap<string, Certificate>,
-  ): Steps<readonly TlsServer[]> {
-    const compiled: TlsServer[] = [];
+  ): Steps<readonly CompiledServer[]> {
+    const compiled: CompiledServer[] = [];
     let made = 0;
     for (const server of servers) {
       const keys = server.tls?.certificates ?? [];
@@ -77,10 +81,12 @@ export class ListenerRuntimes {
       if (!known?.certificates.every((each, index) => each === all.get(keys[index] ?? ''))) {
         if (server.tls && ++made % FEW_SERVERS === 0) yield;
         const certificates = keys.map((key) => all.get(key));
+        const refusal = refusalOf(server, this.#options.transport);
         known = {
           server,
           certificates,
-          tls: this.#tlsOf(server, all),
+          refusal,
+          tls: refusal === undefined ? this.#tlsOf(server, all) : undefined,
           stream: streamOf(server, this.#options),
         };
         this.#servers.set(server, known);
@@ -134,7 +140,17 @@ function parametersOf(
   return type === 'stream' ? { resumesSessions: false, ...parameters } : parameters;
 }
 
-function runtimeOf(listener: Listener, servers: readonly TlsServer[]): ListenerRuntime {
+/** Only `epoll` calls OpenSSL itself. The other transports use the TLS of Node.js, which cannot turn off TLS 1.3 tickets. */
+function refusalOf({ tls, application }: Server, transport: Transport['name']): string | undefined {
+  if (transport === 'epoll' || application.type !== 'stream' || !tls) return undefined;
+  if (tls.parameters?.maxVersion === 'TLSv1.2' || tls.parameters?.resumesSessions === true) return undefined;
+  return (
+    `the ${transport} transport always sends TLS 1.3 session tickets, and a client that closes without reading them ` +
+    'loses data. Use the epoll transport, or set trickstercache.org/max-version: "1.2" in tls.options'
+  );
+}
+
+function runtimeOf(listener: Listener, servers: readonly CompiledServer[]): ListenerRuntime {
   const secure = listener.protocol === 'tls' ? servers : [];
   const isBare = listener.protocol === 'tcp' || listener.protocol === 'udp';
   return {
@@ -142,6 +158,11 @@ function runtimeOf(listener: Listener, servers: readonly TlsServer[]): ListenerR
     trusted: new TrustedProxies(listener.settings.trustedProxies),
     tlsServers: new HostTable(secure.map((each) => [each.server.hostname, each])),
     tlsWithoutName: secure.find(({ tls, stream }) => tls && !stream),
+    refusals: new Map(
+      servers.flatMap(({ server, refusal }) =>
+        refusal === undefined ? [] : server.listeners.map((name) => [name, refusal] as const),
+      ),
+    ),
     stream: isBare ? servers[0]?.stream : undefined,
   };
 }

@@ -98,7 +98,11 @@ export class Revisions {
     this.#updateUpstreams(upstreamChanges(before, tables), tables.certificates);
     this.#services.http.serve(tables, routing);
     if (prepared.runtimes !== runtimes) this.#services.http.protocols.followListeners();
-    return this.#services.listeners.update(tables.listeners.values());
+    const outcomes = await this.#services.listeners.update(tables.listeners.values());
+    return outcomes.map(([key, outcome]) => {
+      const refusals = prepared.runtimes.get(key)?.refusals;
+      return [key, outcome.state === 'serving' && refusals?.size ? { ...outcome, refusals } : outcome];
+    });
   }
 
   discard(): void {

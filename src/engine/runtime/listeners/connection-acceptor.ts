@@ -26,7 +26,7 @@ import type {
 } from '../../transport/transport.js';
 import { type Evictable, OPENING_GRACE_MS } from '../../base/time/idle-connections.js';
 
-/** A server of a TLS socket with its handshake settings. `tls` is undefined if its certificates are unusable. */
+/** A server of a TLS socket with its handshake settings. `tls` is undefined if it cannot complete a handshake. */
 export interface TlsServer {
   readonly server: Server;
   readonly tls: Pick<CertificateChoice<ServerTlsOptions>, 'find'> | undefined;
@@ -45,6 +45,8 @@ export interface ListenerRuntime {
    * informative than an aborted handshake. Only requests for this server's own hosts are served.
    */
   readonly tlsWithoutName: TlsServer | undefined;
+  /** Why servers are not served although the socket is, by the names in `Server.listeners`. */
+  readonly refusals: ReadonlyMap<string, string>;
   /** The destination for the connections or sessions of a `tcp` or `udp` socket, or undefined if there is none. */
   readonly stream: StreamDestination | undefined;
 }

@@ -49,7 +49,7 @@ const slotOf = (key: string): ControlSlot => new ControlSlot(key);
 describe('ListenerRuntimes', () => {
   it('reads certificates only for servers that come and those that have another one, with pauses', () => {
     const contexts = new RecordingContexts();
-    const runtimes = new ListenerRuntimes({ contexts, slotOf, onFault: () => undefined });
+    const runtimes = new ListenerRuntimes({ contexts, transport: 'epoll', slotOf, onFault: () => undefined });
     const base = listener(undefined);
     const servers = Array.from({ length: 10 }, (_, index) => ({
       ...base.servers[0]!,
@@ -76,6 +76,7 @@ describe('ListenerRuntimes', () => {
       const faults: string[] = [];
       const runtimes = new ListenerRuntimes({
         contexts,
+        transport: 'epoll',
         slotOf,
         onFault: (server, problem) => faults.push(`${server}: ${problem}`),
       });

@@ -157,6 +157,7 @@ function runtimeOf({ protocol = 'http', settings = {}, stream, tls = [] }: Given
     trusted: new TrustedProxies(all.trustedProxies),
     tlsServers: new HostTable(tls.map((one) => [one.server.hostname, one] as const)),
     tlsWithoutName: undefined,
+    refusals: new Map(),
     stream,
   };
 }
