@@ -12,3 +12,9 @@ configMapGenerator:
   - name: trickster-gateway
     files:
       - trickster-gateway.yaml
+    # While a rollout is stalled, replacements of the serving pods still mount the previous ConfigMap.
+    options:
+      annotations:
+        argocd.argoproj.io/sync-options: Prune=false
+        argocd.argoproj.io/compare-options: IgnoreExtraneous
+        kustomize.toolkit.fluxcd.io/prune: disabled

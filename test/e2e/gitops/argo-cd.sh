@@ -54,6 +54,7 @@ report() {
 }
 
 is_current() { report "$1" | matches "^$2 Synced Healthy Succeeded"; }
+is_applied() { report "$1" | matches "^$2 Synced \w+ Succeeded"; }
 is_unhealthy() { report "$1" | matches "^$2 \w+ Degraded"; }
 
 # switch_workload OLD NEW: Argo CD needs no manual step.

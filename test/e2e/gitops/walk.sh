@@ -198,3 +198,40 @@ check_pull_requests() {
   check_pull_request 's/name: shop, port/name: shpo, port/' '^exit 1: .*UNREACHABLE'
   check_pull_request 's/name: shop, namespace/name: web, namespace/; s/HTTPRoute, name: shop/HTTPRoute, name: web/' '^exit 1: .*only a running gateway'
 }
+
+has_crashed_pod() { kubectl -n trickster-gateway get pods -l $PODS -o jsonpath='{..restartCount}' | matches '[1-9]'; }
+has_two_ready_pods() { [ "$(replicas | wc -l)" = 2 ]; }
+
+# The new pod rejects its configuration file. The serving pods can still be replaced, and a revert ends the rollout.
+stall_rollout() {
+  echo 'shutdwon_delay: 1s' >>~/my-gateway/trickster-gateway.yaml
+  commit my-gateway typo
+  await has_crashed_pod
+  await is_applied trickster-gateway "$(head_of my-gateway)"
+  kubectl -n trickster-gateway delete pods -l $PODS --grace-period 1
+  await has_two_ready_pods
+  git -C ~/my-gateway restore --source HEAD~ .
+  release revert
+  expect_only Deployment trickster-gateway
+}
+
+# A ListenerSet without its certificate degrades the team's Application.
+lack_certificate() {
+  git -C ~/shop commit --quiet --allow-empty --message unchanged
+  refresh
+  synced shop shop
+  cat >~/shop/listeners.yaml <<YAML
+apiVersion: gateway.networking.k8s.io/v1
+kind: ListenerSet
+metadata: { name: team, namespace: shop }
+spec:
+  parentRef: { name: shop }
+  listeners:
+    - { name: https, port: 443, protocol: HTTPS, hostname: team.example.com, tls: { certificateRefs: [{ name: team }] } }
+YAML
+  sed -i 's/route.yaml/&, listeners.yaml/' ~/shop/kustomization.yaml
+  sed -i 's/^  gatewayClassName: .*/&\n  allowedListeners: { namespaces: { from: Same } }/' ~/shop/sample.yaml
+  commit shop listeners
+  await is_unhealthy shop "$(head_of shop)"
+  report shop | matches '^ListenerSet/team \w+ Degraded'
+}

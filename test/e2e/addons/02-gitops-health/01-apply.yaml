@@ -41,3 +41,24 @@ apiVersion: trickstercache.org/v1alpha1
 kind: TricksterFilter
 metadata: { name: broken }
 spec: { source: 'const limit: number = ;' }
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata: { name: shared }
+spec:
+  gatewayClassName: trickster
+  listeners: [{ name: http, port: 80, protocol: HTTP, hostname: 'shared.${CASE}.example' }]
+  allowedListeners: { namespaces: { from: Same } }
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: ListenerSet
+metadata: { name: team }
+spec:
+  parentRef: { name: shared }
+  listeners:
+    - { name: http, port: 80, protocol: HTTP, hostname: 'team.${CASE}.example' }
+    - name: https
+      port: 443
+      protocol: HTTPS
+      hostname: 'team.${CASE}.example'
+      tls: { certificateRefs: [{ name: team }] }

@@ -35,3 +35,16 @@ commands:
   - run: . ./health.sh; health_of trickstertrafficpolicy/broken
     expect: ['Flux: Current', 'Argo CD: Healthy']
     retry: true
+  # One listener without its certificate degrades a ListenerSet.
+  - run: . ./health.sh; health_of listenerset/team
+    expect: ['Argo CD: Degraded']
+    retry: true
+  - run: |
+      . ./health.sh
+      k patch listenerset team --type json -p '[{"op": "remove", "path": "/spec/listeners/1"}]' --dry-run=server -o json | health
+    expect: ['Argo CD: Progressing']
+  - run: |
+      k patch listenerset team --type json -p '[{"op": "remove", "path": "/spec/listeners/1"}]'
+  - run: . ./health.sh; health_of listenerset/team
+    expect: ['Argo CD: Healthy']
+    retry: true
