@@ -62,7 +62,9 @@ function comparable(all: readonly Manifest[]): ReadonlyMap<string, unknown> {
         const data =
           plain.data &&
           Object.fromEntries(Object.entries(plain.data).map(([key, file]) => [key, parse(file) as unknown]));
-        return [`${plain.kind} ${plain.metadata.name}`, data ? { ...plain, data } : plain];
+        // Only kustomize leaves earlier ConfigMaps behind, which its annotations protect from pruning.
+        const metadata = { ...plain.metadata, annotations: undefined };
+        return [`${plain.kind} ${plain.metadata.name}`, data ? { ...plain, metadata, data } : plain];
       }),
   );
 }
@@ -409,6 +411,21 @@ const checks: readonly (readonly [name: string, check: () => Promise<void> | voi
     },
   ],
   [
+    'a rollout waits for the load balancer, except with hostNetwork',
+    () => {
+      for (const [values, expected] of [
+        ['kind=Deployment', '30'],
+        ['kind=StatefulSet', '30'],
+        ['kind=DaemonSet', '30'],
+        ['kind=DaemonSet,hostNetwork=true', undefined],
+        ['kind=DaemonSet,hostNetwork=true,minReadySeconds=10', '10'],
+        ['minReadySeconds=0', undefined],
+      ] as const)
+        assert.equal(/"minReadySeconds":(\d+)/.exec(JSON.stringify(render(values)))?.[1], expected, values);
+      assert.doesNotMatch(run('kubectl', 'kustomize', 'config/overlays/hostnetwork'), /minReadySeconds/);
+    },
+  ],
+  [
     'disk cache, private CA, and extra volumes and environment',
     () => {
       const values = [
@@ -476,6 +493,11 @@ const checks: readonly (readonly [name: string, check: () => Promise<void> | voi
       for (const [values, expected] of [
         ['service.type=LoadBalancer', 'Local'],
         ['service.externalTrafficPolicy=Cluster', 'Cluster'],
+        ['config.listeners.default.proxy_protocol=true,http3=true', 'Cluster'],
+        ['config.listeners.80.proxy_protocol=true,config.listeners.443.proxy_protocol=true', 'Cluster'],
+        ['config.listeners.default.proxy_protocol=true,service.externalTrafficPolicy=Local', 'Local'],
+        ['config.listeners.default.proxy_protocol=true,config.listeners.80.proxy_protocol=false', 'Local'],
+        ['config.listeners.5432.proxy_protocol=true', 'Local'],
         ['service.type=NodePort', undefined],
         ['service.type=ClusterIP', undefined],
       ] as const) {

@@ -76,7 +76,8 @@ service:
   loadBalancerIP: ''
   loadBalancerClass: ''
   loadBalancerSourceRanges: []
-  # By default Local for the type LoadBalancer, which keeps the client's address, and otherwise Cluster.
+  # By default Local for the type LoadBalancer, which keeps the client's address. Cluster for other types, and if every
+  # TCP port has proxy_protocol in config.listeners.
   externalTrafficPolicy: ''
   # PreferDualStack or RequireDualStack for IPv4 and IPv6.
   ipFamilyPolicy: ''
@@ -99,6 +100,8 @@ resources:
 
 # By default mgmt.shutdown_delay plus mgmt.shutdown_drain_timeout plus 10 seconds.
 terminationGracePeriodSeconds: null
+# How long a rollout waits for the load balancer to accept each new pod. By default 30, and 0 with hostNetwork.
+minReadySeconds: null
 
 # Name of the Secret with the management token. By default <release name>-token; the Secret is optional.
 tokenSecret: ''

@@ -10,6 +10,8 @@ metadata:
     kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   replicas: 2
+  # A rollout deletes an old pod only after a load balancer can have accepted the node of the new one.
+  minReadySeconds: 30
   selector:
     matchLabels: *labels
   strategy:
@@ -50,6 +52,11 @@ spec:
               valueFrom: { fieldRef: { apiVersion: v1, fieldPath: metadata.namespace } }
             # For `trickster-gateway purge` in this container.
             - { name: TRICKSTER_TOKEN_FILE, value: /etc/trickster-gateway-token/token }
+            # The addresses are equal with hostNetwork, where a terminating pod reports unready at once.
+            - name: TRICKSTER_POD_IP
+              valueFrom: { fieldRef: { apiVersion: v1, fieldPath: status.podIP } }
+            - name: TRICKSTER_NODE_IP
+              valueFrom: { fieldRef: { apiVersion: v1, fieldPath: status.hostIP } }
           ports:
             - { name: mgmt, containerPort: 8484 }
             - { name: metrics, containerPort: 8481 }

@@ -21,6 +21,7 @@ const SPECIAL: Readonly<Record<string, JsonSchema>> = {
   'service.targetPorts': closedObject({ http: PORT, https: PORT }),
   resources: closedObject({ requests: {}, limits: {}, claims: {} }),
   terminationGracePeriodSeconds: { type: ['integer', 'null'], minimum: 1 },
+  minReadySeconds: { type: ['integer', 'null'], minimum: 0 },
   'diskCache.maxSize': TEXT_OR_NUMBER,
   'podDisruptionBudget.minAvailable': TEXT_OR_NUMBER,
   config: configurationKeys(),

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Builds what cannot be found in build/cluster/bin for this state of the
-# sources: the cluster, the echo server, the conformance suite and the CRDs.
+# sources: the cluster, kube-proxy, the echo server, the conformance suite and the CRDs.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 bin=$(cd "$here/../.." && pwd)/build/cluster/bin
@@ -19,7 +19,8 @@ kubernetes=$(go list -m -f '{{.Version}}' k8s.io/kubernetes)
 link="-s -w -X k8s.io/component-base/version.gitVersion=$kubernetes"
 mkdir -p "$bin"
 rm -f "$bin/key"
-go build -trimpath -ldflags "$link" "$flags" -o "$bin/" ./cmd/testcluster sigs.k8s.io/gateway-api-conformance-images/echo-basic
+go build -trimpath -ldflags "$link" "$flags" -o "$bin/" ./cmd/testcluster k8s.io/kubernetes/cmd/kube-proxy \
+    sigs.k8s.io/gateway-api-conformance-images/echo-basic
 go test -c -vet=off -trimpath -ldflags "$link" "$flags" -o "$bin/conformance.test" ./suite
 
 # The CRDs of the Gateway API: those of go.mod, and the release before it for the upgrade test.

@@ -21,7 +21,7 @@ import { ClassSessionKeys, sessionKeyOf } from '../control-plane/secrets/class-s
 import { connectFiles } from './environment/connect-files.js';
 import { readDefaultCertificate } from '../control-plane/secrets/default-certificate.js';
 import { replicaName } from './environment/replica-name.js';
-import { awaitShutdownDelay } from './shutdown-delay.js';
+import { awaitShutdownDelay, usesHostNetwork } from './shutdown-delay.js';
 import { DemoOrigin } from './demo-origin.js';
 import { failingBackendEvents } from '../control-plane/status/failing-backends.js';
 import { openManagementPort, openMetricsPort } from './management-port.js';
@@ -265,11 +265,11 @@ export class GatewayProcess {
     await this.#readiness.waitFor('warming up', warmUpWorkers(pool, warmUpMs, this.#logger));
   }
 
-  /** Turns readiness off, hands clients over, drains, then shuts down. Aborting `immediately` closes everything at once. */
+  /** Hands clients over, turns readiness off, drains, then shuts down. Aborting `immediately` closes everything at once. */
   async stop(immediately: AbortSignal): Promise<void> {
     const { shutdownDelayMs, drainTimeoutMs } = this.#options$.value.management;
     const engine = this.#container.get(TOKENS.Engine);
-    this.#readiness.draining();
+    const staysReady = !this.#isStandalone && !usesHostNetwork() && this.#readiness.ready;
     this.#diskCatchUp.stop();
     const acmeStopped = this.#acme?.stop();
     this.#logger.info({}, 'draining');
@@ -279,6 +279,10 @@ export class GatewayProcess {
         clock: this.#container.get(TOKENS.Clock),
         self: replicaName(),
         replicas: this.#environment.replicas,
+        staysReady,
+        turnUnready: () => {
+          this.#readiness.draining();
+        },
         handOver: (delayMs) => {
           engine.bus.publish(SHUTDOWN_BEGUN, { delayMs });
         },

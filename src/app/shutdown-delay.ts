@@ -3,6 +3,8 @@ import type { Clock } from '../shared/util/async/clock.js';
 
 /** How often the replicas are listed while none can take over, and how long a list may take. */
 const CHECK_MS = 1_000;
+/** MetalLB announces an address from every node with a serving endpoint, so a pod must turn unready before it closes its ports. */
+const UNREADY_MS = 5_000;
 
 export interface ShutdownDelay {
   readonly delayMs: number;
@@ -10,28 +12,48 @@ export interface ShutdownDelay {
   /** The name of this replica. */
   readonly self: string;
   readonly replicas: (() => Promise<readonly Replica[] | undefined>) | undefined;
+  /**
+   * True for a ready pod that clients reach through a Service. Its deletion already signals the load balancer, and with
+   * `externalTrafficPolicy: Local`, kube-proxy drops the node's connections once the pod fails its readiness probe (KEP-1669).
+   */
+  readonly staysReady: boolean;
+  readonly turnUnready: () => void;
   /** Asks the clients to reconnect within this time. */
   readonly handOver: (withinMs: number) => void;
 }
 
-/**
- * Waits for the delay. Clients are handed over unless the list of replicas shows that no other one is ready, because they
- * could not reconnect. If one becomes ready meanwhile, they are handed over in the rest of the delay.
- */
+/** Waits for the delay. Clients are handed over only while they can reconnect. */
 export async function awaitShutdownDelay(delay: ShutdownDelay, immediately: AbortSignal): Promise<void> {
   const { delayMs, clock, handOver } = delay;
-  if (delayMs === 0) return;
-  const endAt = clock.now() + delayMs;
-  const leftMs = (): number => (immediately.aborted ? 0 : Math.min(endAt - clock.now(), delayMs));
-  let isAlone = false;
-  while (leftMs() > 0) {
-    isAlone = (await findsNoOther(delay, Math.min(CHECK_MS, leftMs()))) ?? isAlone;
-    if (!isAlone) break;
-    await clock.sleep(Math.min(CHECK_MS, leftMs()), immediately);
+  const startedAt = clock.now();
+  const leftOf = (totalMs: number): number =>
+    immediately.aborted ? 0 : Math.min(startedAt + totalMs - clock.now(), totalMs);
+
+  if (delay.staysReady && delayMs > 0) {
+    // A client that the load balancer sends back must still reach this pod, so the handover ends with the readiness.
+    // A replica that becomes ready later does not count, because the load balancer has yet to accept its node.
+    const readyMs = Math.max(delayMs - UNREADY_MS, delayMs / 2);
+    const isAlone = await findsNoOther(delay, Math.min(CHECK_MS, readyMs));
+    if (isAlone !== true && leftOf(readyMs) > 0) handOver(leftOf(readyMs));
+    if (leftOf(readyMs) > 0) await clock.sleep(leftOf(readyMs), immediately);
+    delay.turnUnready();
+  } else {
+    delay.turnUnready();
+    let isAlone = false;
+    while (leftOf(delayMs) > 0) {
+      isAlone = (await findsNoOther(delay, Math.min(CHECK_MS, leftOf(delayMs)))) ?? isAlone;
+      if (!isAlone) break;
+      await clock.sleep(Math.min(CHECK_MS, leftOf(delayMs)), immediately);
+    }
+    if (leftOf(delayMs) > 0) handOver(leftOf(delayMs));
   }
-  if (leftMs() <= 0) return;
-  handOver(leftMs());
-  await clock.sleep(leftMs(), immediately);
+  if (leftOf(delayMs) > 0) await clock.sleep(leftOf(delayMs), immediately);
+}
+
+/** The manifests pass both addresses. A pod with `hostNetwork` has the address of its node. */
+export function usesHostNetwork(): boolean {
+  const { TRICKSTER_POD_IP: pod, TRICKSTER_NODE_IP: node } = process.env;
+  return pod !== undefined && pod === node;
 }
 
 /** Undefined if there is no list within `timeoutMs`. A Service without any pod does not list the replicas. */

@@ -44,8 +44,29 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- toYaml $merged }}
 {{- end }}
 
+{{- /*
+Local keeps the client's address. The PROXY protocol does too, and some load balancers also send its header to the health
+check port of Local, which then fails. A single port without the protocol still needs Local.
+*/ -}}
 {{- define "trickster-gateway.trafficPolicy" -}}
-{{- .Values.service.externalTrafficPolicy | default (ternary "Local" "" (eq .Values.service.type "LoadBalancer")) }}
+{{- if .Values.service.externalTrafficPolicy }}{{ .Values.service.externalTrafficPolicy }}
+{{- else if eq .Values.service.type "LoadBalancer" }}
+{{- $listeners := (.Values.config).listeners | default dict }}
+{{- $ports := list ((.Values.service.targetPorts).http | default 80) ((.Values.service.targetPorts).https | default 443) }}
+{{- range .Values.service.extraPorts }}
+{{- if ne (.protocol | default "TCP") "UDP" }}{{ $ports = append $ports (.targetPort | default .port) }}{{ end }}
+{{- end }}
+{{- $policy := "Cluster" }}
+{{- range $ports }}
+{{- $own := get $listeners (include "trickster-gateway.text" .) | default dict }}
+{{- if not (dig "proxy_protocol" ($listeners.default).proxy_protocol $own) }}{{ $policy = "Local" }}{{ end }}
+{{- end }}
+{{- $policy }}
+{{- end }}
+{{- end }}
+
+{{- define "trickster-gateway.minReadySeconds" -}}
+{{- if not (kindIs "invalid" .Values.minReadySeconds) }}{{ int .Values.minReadySeconds }}{{ else if not .Values.hostNetwork }}30{{ end }}
 {{- end }}
 
 {{- /*

@@ -16,6 +16,9 @@ spec:
   {{- if not (or (eq .Values.kind "DaemonSet") (include "trickster-gateway.autoscales" .)) }}
   replicas: {{ .Values.replicas }}
   {{- end }}
+  {{- with int (include "trickster-gateway.minReadySeconds" .) }}
+  minReadySeconds: {{ . }}
+  {{- end }}
   {{- if eq .Values.kind "Deployment" }}
   strategy:
     type: RollingUpdate
@@ -84,6 +87,11 @@ spec:
               valueFrom: { fieldRef: { apiVersion: v1, fieldPath: metadata.namespace } }
             # For `trickster-gateway purge` in this container.
             - { name: TRICKSTER_TOKEN_FILE, value: /etc/trickster-gateway-token/token }
+            # The addresses are equal with hostNetwork, where a terminating pod reports unready at once.
+            - name: TRICKSTER_POD_IP
+              valueFrom: { fieldRef: { apiVersion: v1, fieldPath: status.podIP } }
+            - name: TRICKSTER_NODE_IP
+              valueFrom: { fieldRef: { apiVersion: v1, fieldPath: status.hostIP } }
             {{- if .Values.privateCA.configMap }}
             - { name: NODE_EXTRA_CA_CERTS, value: /etc/trickster-gateway-ca/ca.crt }
             - { name: SSL_CERT_FILE, value: /etc/trickster-gateway-ca/ca.crt }

@@ -11,6 +11,8 @@ patches:
         value: DaemonSet
       - op: remove
         path: /spec/replicas
+      - op: remove
+        path: /spec/minReadySeconds
       # Two pods cannot have the same ports of a node.
       - op: remove
         path: /spec/strategy

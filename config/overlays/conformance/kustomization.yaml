@@ -17,6 +17,8 @@ patches:
       - op: replace
         path: /spec/replicas
         value: 1
+      - op: remove
+        path: /spec/minReadySeconds
       - op: add
         path: /spec/template/spec/hostNetwork
         value: true

@@ -9,6 +9,8 @@ patches:
       - op: replace
         path: /spec/replicas
         value: 1
+      - op: remove
+        path: /spec/minReadySeconds
       - op: add
         path: /spec/template/spec/containers/0/args/-
         value: --log-level=debug

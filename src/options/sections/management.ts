@@ -50,7 +50,7 @@ export const managementSection = section(
       default: '0s',
       isLive: true,
       meaning:
-        'After SIGTERM, how long the process reports unready but still accepts connections. HTTP clients are asked in turn to reconnect, unless no other pod of `kubernetes.published_service` is ready. Without that Service, leave it at 0 for a single instance.',
+        'After SIGTERM, how long the process still accepts connections. A pod [stays ready](../getting-started/install.md#behind-a-cloud-load-balancer) until the last 5 s. Without a cluster or with `hostNetwork`, the process reports unready at once. HTTP clients are asked in turn to reconnect, unless no other pod of `kubernetes.published_service` is ready. Without that Service, leave it at 0 for a single instance.',
     }),
     shutdown_drain_timeout: value(readWait, {
       default: '30s',

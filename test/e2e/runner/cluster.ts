@@ -1,4 +1,4 @@
-import { mkdir } from 'node:fs/promises';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { launch, mustRun, run, type CommandOptions, type Output } from './command.js';
@@ -39,6 +39,8 @@ export class Cluster {
         reject(new Error(`the cluster did not start (${String(code)})\n${output}`));
       });
     });
+    // Without a load balancer, waiting for one would only add a minute to each rollout.
+    await writeFile(join(state, 'skip-min-ready'), '');
     return new Cluster(state, async () => {
       child.stdin?.end(); // it stops when its input ends
       await ended;

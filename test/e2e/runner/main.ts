@@ -28,6 +28,7 @@ const SUITES: readonly Suite[] = [
   { name: 'cases', clusters: Number(process.env['CLUSTERS'] ?? 1) },
   { name: 'upgrade', clusters: 1, build: 'test/e2e/upgrade/prepare.sh' },
   { name: 'addons', clusters: 1, build: 'hack/addons/build.sh' },
+  { name: 'load-balancer', clusters: 'fresh', build: 'test/e2e/load-balancer/prepare.sh' },
 ];
 const SEPARATE_SUITES: readonly Suite[] = [
   { name: 'procedures', clusters: 'fresh', build: 'test/e2e/upgrade/prepare.sh' },

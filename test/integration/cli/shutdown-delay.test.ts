@@ -27,6 +27,7 @@ describe('During the shutdown delay', function () {
   });
   let gateway: GatewayProcess;
   let port: number;
+  let readinessUrl: string;
   let idle: StreamPeer;
   let downloading: StreamPeer;
   let loggingIn: StreamPeer;
@@ -49,6 +50,7 @@ describe('During the shutdown delay', function () {
   before(async () => {
     const [listener = 0, backend = 0, management = 0, metrics = 0] = await freePorts(4);
     port = listener;
+    readinessUrl = `http://127.0.0.1:${management}/trickster/ready`;
     await once(origin.listen(backend, '127.0.0.1'), 'listening');
     const source = directory.write('site.yaml', siteOn(port, backend));
     const config = directory.write(
@@ -75,6 +77,10 @@ describe('During the shutdown delay', function () {
     await gateway.stop();
     origin.close();
     directory.remove();
+  });
+
+  it('a process without a cluster is unready', async () => {
+    expect(await (await fetch(readinessUrl)).text()).to.include('draining');
   });
 
   it('an HTTP/2 stream outlives the GOAWAY', async () => {

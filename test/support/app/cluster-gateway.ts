@@ -59,16 +59,24 @@ export class ClusterGateway {
     return gateway;
   }
 
-  /** Another process for the same objects; they share their ports. */
-  async addReplica(): Promise<Replica> {
+  /** Another process for the same objects; they share their ports. `mgmt`: more of that section of its configuration. */
+  async addReplica({
+    env = {},
+    mgmt = {},
+  }: { env?: NodeJS.ProcessEnv; mgmt?: object } = {}): Promise<Replica> {
     const port = await freePort();
     const [kubeconfig, config] = ['kubeconfig', `${String(port)}.yaml`].map((name) =>
       join(this.#directory, name),
     );
     writeFileSync(kubeconfig ?? '', configFor(this.api.url).exportConfig());
-    writeFileSync(config ?? '', configuration(port, this.#kubernetes));
+    writeFileSync(config ?? '', configuration({ ...mgmt, listen_port: port }, this.#kubernetes));
     const name = `replica-${String(this.#replicas.length + 1)}`;
-    const replica = new Replica({ port, name }, ['--config', config ?? '', '--kubeconfig', kubeconfig ?? '']);
+    const replica = new Replica(port, { ...env, POD_NAME: name }, [
+      '--config',
+      config ?? '',
+      '--kubeconfig',
+      kubeconfig ?? '',
+    ]);
     this.#replicas.push(replica);
     return replica;
   }
@@ -100,12 +108,12 @@ class Replica {
   readonly #port: number;
   readonly #process: ChildProcess;
 
-  constructor({ port, name }: { readonly port: number; readonly name: string }, flags: readonly string[]) {
+  constructor(port: number, env: NodeJS.ProcessEnv, flags: readonly string[]) {
     this.#port = port;
     this.#process = spawn(process.execPath, [...MAIN, 'run', ...flags], {
       stdio: ['ignore', 'inherit', 'inherit'],
       // What another loader makes of the same files cannot be merged into the coverage of this process.
-      env: { ...process.env, NODE_V8_COVERAGE: '', POD_NAME: name },
+      env: { ...process.env, NODE_V8_COVERAGE: '', ...env },
     });
   }
 
@@ -128,6 +136,10 @@ class Replica {
     );
   }
 
+  terminate(): void {
+    this.#process.kill('SIGTERM');
+  }
+
   async kill(): Promise<void> {
     if (this.#process.exitCode !== null || this.#process.signalCode !== null) return;
     const ended = once(this.#process, 'exit');
@@ -136,10 +148,10 @@ class Replica {
   }
 }
 
-function configuration(managementPort: number, kubernetes: object): string {
+function configuration(mgmt: object, kubernetes: object): string {
   return stringify({
     kubernetes: { defaults: { addressing: 'pool' }, ...kubernetes },
-    mgmt: { listen_port: managementPort },
+    mgmt,
     metrics: { listen_address: '127.0.0.1', listen_port: 0 },
     logging: { log_level: 'error' },
     access_log: { enabled: false },

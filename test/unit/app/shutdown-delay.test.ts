@@ -17,6 +17,8 @@ function lists(...results: readonly (readonly Replica[] | Error | undefined)[]):
   };
 }
 
+const UNREADY_AT_ONCE = { self: 'self', staysReady: false, turnUnready: () => undefined };
+
 describe('a shutdown delay of 15 s', () => {
   for (const [title, replicas, expected] of [
     ['hands over in a rollout of one replica', lists([{ ...SELF, isUnready: true }, READY]), [15_000]],
@@ -37,7 +39,7 @@ describe('a shutdown delay of 15 s', () => {
       const delay = {
         delayMs: 15_000,
         clock,
-        self: 'self',
+        ...UNREADY_AT_ONCE,
         replicas,
         handOver: (ms: number) => handovers.push(ms),
       };
@@ -51,11 +53,89 @@ describe('a shutdown delay of 15 s', () => {
   it('ends at a second signal while it waits for a replacement', async () => {
     const [clock, signal] = [new ManualClock(), new AbortController()];
     const handOver = (): never => expect.fail('no replica can take over');
-    const delay = { delayMs: 15_000, clock, self: 'self', replicas: lists([SELF]), handOver };
+    const delay = { delayMs: 15_000, clock, ...UNREADY_AT_ONCE, replicas: lists([SELF]), handOver };
     const ended = awaitShutdownDelay(delay, signal.signal);
     await clock.advance(1_500);
     signal.abort();
     await ended;
     expect(clock.sleeping).to.equal(0);
+  });
+});
+
+describe('readiness during a shutdown delay', () => {
+  const hangs = (): Promise<never> => new Promise(() => undefined);
+
+  function start(settings: Pick<ShutdownDelay, 'delayMs' | 'replicas' | 'staysReady'>) {
+    const [clock, signal] = [new ManualClock(), new AbortController()];
+    const startedAt = clock.now();
+    const events: string[] = [];
+    const record = (event: string): void =>
+      void events.push(`${(clock.now() - startedAt) / 1000} s: ${event}`);
+    const delay: ShutdownDelay = {
+      ...settings,
+      clock,
+      self: 'self',
+      turnUnready: () => {
+        record('unready');
+      },
+      handOver: (withinMs) => {
+        record(`hand over in ${withinMs / 1000} s`);
+      },
+    };
+    const ended = awaitShutdownDelay(delay, signal.signal).then(() => {
+      record('end');
+    });
+    return { clock, signal, events, ended };
+  }
+
+  for (const [title, delayMs, replicas, expected] of [
+    [
+      'ends 5 s early, after the handover',
+      35_000,
+      lists([READY]),
+      ['0 s: hand over in 30 s', '30 s: unready', '35 s: end'],
+    ],
+    [
+      'lasts for half of a short delay',
+      5_000,
+      lists([READY]),
+      ['0 s: hand over in 2.5 s', '2.5 s: unready', '5 s: end'],
+    ],
+    ['ends at once without a delay', 0, lists([READY]), ['0 s: unready', '0 s: end']],
+    [
+      'does not depend on the API server',
+      35_000,
+      hangs,
+      ['1 s: hand over in 29 s', '30 s: unready', '35 s: end'],
+    ],
+    [
+      'keeps the clients if the replacement is too new for the load balancer',
+      35_000,
+      lists([SELF, UNREADY], [READY]),
+      ['30 s: unready', '35 s: end'],
+    ],
+  ] as const)
+    it(title, async () => {
+      const { clock, events } = start({ delayMs, replicas, staysReady: true });
+      await clock.advance(60_000);
+      expect(events).to.deep.equal(expected);
+    });
+
+  it('ends at once where a load balancer probes the process itself', async () => {
+    const { clock, events } = start({ delayMs: 35_000, replicas: undefined, staysReady: false });
+    await clock.advance(60_000);
+    expect(events).to.deep.equal(['0 s: unready', '0 s: hand over in 35 s', '35 s: end']);
+  });
+
+  it('ends at a second signal', async () => {
+    const { clock, signal, events, ended } = start({
+      delayMs: 35_000,
+      replicas: lists([SELF]),
+      staysReady: true,
+    });
+    await clock.advance(2_000);
+    signal.abort();
+    await ended;
+    expect([events, clock.sleeping]).to.deep.equal([['2 s: unready', '2 s: end'], 0]);
   });
 });

@@ -1,13 +1,14 @@
 // Package agent is a stand-in for the Kubernetes node agent. It runs the
 // containers of pods as local processes: each pod has its own network
 // namespace on a bridge and its own view of the files that volumes provide.
-// There is one node, and it takes every pod.
+// It registers one node, and also runs the pods of the nodes that a test adds.
 package agent
 
 import (
 	"context"
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -15,9 +16,11 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/kubernetes"
+	corelisters "k8s.io/client-go/listers/core/v1"
 	"k8s.io/client-go/tools/cache"
 
 	"trickstercache.org/trickster-gateway/hack/cluster/internal/layout"
@@ -40,8 +43,10 @@ type Node struct {
 	Dir string
 
 	network *network
-	mu      sync.Mutex // guards pods
+	nodes   corelisters.NodeLister
+	mu      sync.Mutex // guards pods and turns
 	pods    map[types.UID]*pod
+	turns   map[string]int // by namespace
 }
 
 // Run registers the node and serves pods until ctx ends. The factory is
@@ -51,7 +56,8 @@ func (n *Node) Run(ctx context.Context, factory informers.SharedInformerFactory,
 	if n.network, err = newNetwork(layout.PodBridge, layout.PodCIDR, layout.NodeIP); err != nil {
 		return fmt.Errorf("pod network: %w", err)
 	}
-	n.pods = map[types.UID]*pod{}
+	n.pods, n.turns = map[types.UID]*pod{}, map[string]int{}
+	n.nodes = factory.Core().V1().Nodes().Lister()
 	if err := n.register(ctx); err != nil {
 		return fmt.Errorf("register node: %w", err)
 	}
@@ -160,7 +166,7 @@ func (n *Node) observe(ctx context.Context, api *v1.Pod) {
 	switch {
 	case api.Spec.NodeName == "" && !deleted:
 		go n.bind(ctx, api)
-	case api.Spec.NodeName != layout.NodeName || ended && !deleted:
+	case api.Spec.NodeName != layout.NodeName && !isAdded(api.Spec.NodeName) || ended && !deleted:
 	case !deleted:
 		n.mu.Lock()
 		defer n.mu.Unlock()
@@ -193,12 +199,36 @@ func (n *Node) end(ctx context.Context, api *v1.Pod) {
 	})
 }
 
+// isAdded reports whether a node that a test has created is served by this agent.
+func isAdded(node string) bool { return strings.HasPrefix(node, layout.NodeName+"-") }
+
+// schedule places the pods of a namespace round-robin on the added nodes, if there are any.
+func (n *Node) schedule(namespace string) string {
+	nodes, _ := n.nodes.List(labels.Everything()) // A lister reads from memory, and does not fail.
+	var added []string
+	for _, node := range nodes {
+		if isAdded(node.Name) {
+			added = append(added, node.Name)
+		}
+	}
+	if len(added) == 0 {
+		return layout.NodeName
+	}
+	slices.Sort(added)
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	turn := n.turns[namespace]
+	n.turns[namespace]++
+	return added[turn%len(added)]
+}
+
 func (n *Node) bind(ctx context.Context, api *v1.Pod) {
+	node := n.schedule(api.Namespace)
 	n.untilItWorks(ctx, "bind pod "+api.Name, func() error {
 		return n.Client.CoreV1().Pods(api.Namespace).Bind(ctx, &v1.Binding{
 			Name:   api.Name,
 			UID:    api.UID,
-			Target: v1.ObjectReference{Kind: "Node", Name: layout.NodeName},
+			Target: v1.ObjectReference{Kind: "Node", Name: node},
 		}, metav1.CreateOptions{})
 	})
 }

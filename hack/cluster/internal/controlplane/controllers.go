@@ -5,6 +5,7 @@ import (
 	"os"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	v1 "k8s.io/api/core/v1"
 	discoverycache "k8s.io/client-go/discovery/cached/memory"
 	"k8s.io/client-go/informers"
@@ -13,6 +14,7 @@ import (
 	"k8s.io/client-go/metadata/metadatainformer"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/restmapper"
+	"k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/tools/clientcmd"
 	"k8s.io/controller-manager/pkg/informerfactory"
 	"k8s.io/klog/v2"
@@ -64,7 +66,7 @@ func runControllers(ctx context.Context, s layout.State) error {
 	if c.meta, err = metadata.NewForConfig(rest.CopyConfig(config)); err != nil {
 		return err
 	}
-	c.typed = informers.NewSharedInformerFactory(c.client, 0)
+	c.typed = informers.NewSharedInformerFactoryWithOptions(c.client, 0, informers.WithTransform(skipMinReady(s)))
 	c.bare = metadatainformer.NewSharedInformerFactory(c.meta, 0)
 	if err := c.addWorkloads(ctx); err != nil {
 		return err
@@ -74,6 +76,25 @@ func runControllers(ctx context.Context, s layout.State) error {
 	}
 	c.addRoleAggregation()
 	return c.run(ctx)
+}
+
+// skipMinReady hides minReadySeconds from the controllers while the state folder has the file skip-min-ready. The objects
+// in the API keep the field, so that diffs and GitOps tools see what was applied.
+func skipMinReady(s layout.State) cache.TransformFunc {
+	skip := func(seconds *int32) {
+		if _, err := os.Stat(s.Path("skip-min-ready")); err == nil {
+			*seconds = 0
+		}
+	}
+	return func(object any) (any, error) {
+		switch workload := object.(type) {
+		case *appsv1.Deployment:
+			skip(&workload.Spec.MinReadySeconds)
+		case *appsv1.StatefulSet:
+			skip(&workload.Spec.MinReadySeconds)
+		}
+		return object, nil
+	}
 }
 
 func (c *controllers) addWorkloads(ctx context.Context) error {
