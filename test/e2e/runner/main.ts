@@ -80,7 +80,7 @@ async function runCases(cluster: Cluster, suite: string, cases: readonly Case[])
     onOutput: print,
   });
   // The cases count themselves, unless their process ended early.
-  const [, passed, failed] = /^\w+: (\d+) passed, (\d+) failed$/m.exec(stdout) ?? [];
+  const [, passed, failed] = /^[\w-]+: (\d+) passed, (\d+) failed$/m.exec(stdout) ?? [];
   return passed === undefined ? ONE_FAILURE : { passed: Number(passed), failed: Number(failed), skipped: 0 };
 }
 
