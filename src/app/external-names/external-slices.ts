@@ -1,18 +1,24 @@
 import { firstValueFrom, from, timeout } from 'rxjs';
 
-import { type EndpointSlice, SERVICE_NAME_LABEL } from '../../control-plane/apis/core/endpoint-slice.js';
+import {
+  type EndpointSlice,
+  type ResolvedEndpoint,
+  SERVICE_NAME_LABEL,
+} from '../../control-plane/apis/core/endpoint-slice.js';
 import type { Service } from '../../control-plane/apis/core/service.js';
 import { impliedName } from '../../control-plane/apis/ingress/implied-names.js';
 import { keyOf } from '../../control-plane/apis/meta.js';
 import { isForbiddenLocalAddress } from '../../shared/formats/network/local-address.js';
 import { NameResolver, type ResolveName } from '../../shared/formats/network/name-resolver.js';
 import type { Logger } from '../../shared/telemetry/logger.js';
-import { compareText } from '../../shared/util/collections/collections.js';
+import { appendTo, compareText } from '../../shared/util/collections/collections.js';
 import { messageOf } from '../../shared/util/errors.js';
-import { forEachClusterAddress } from './cluster-addresses.js';
+import { type AddressClaim, forEachClusterAddress } from './cluster-addresses.js';
 
 /** A slower lookup counts as failed. */
 const TIMEOUT_MS = 3000;
+
+const USE_GRANT = 'another namespace: use the cluster name of that Service, with a ReferenceGrant';
 
 export interface ExternalNameOptions {
   readonly resolve: ResolveName;
@@ -50,18 +56,16 @@ export class ExternalSlices {
         names.map(async (name) => [name, await this.#lookUp(name, isRefresh, warnings)] as const),
       ),
     );
-    const owners =
-      external.length > 0
-        ? namespacesByAddress(services.values(), slices.values())
-        : new Map<string, never>();
+    const claims =
+      external.length > 0 ? claimsByAddress(services.values(), slices.values()) : new Map<string, never>();
     const resolved = external.map((service) => {
-      const addresses = (known.get(nameOf(service)) ?? []).filter((address) => {
-        const fault = this.#faultOf(address, owners.get(address), service.metadata.namespace);
+      const endpoints = (known.get(nameOf(service)) ?? []).flatMap((address) => {
+        const { endpoint, fault } = this.#endpointOf(address, claims.get(address) ?? [], service);
         if (fault !== undefined)
           warnings.add(`Service ${keyOf(service)}: ${nameOf(service)} resolves to ${address}, ${fault}`);
-        return fault === undefined;
+        return endpoint ?? [];
       });
-      return toSlice(service, addresses);
+      return toSlice(service, endpoints);
     });
     for (const problem of [...warnings].filter((one) => !this.#warnings.has(one)))
       this.#options.logger.warn({ problem }, 'ExternalName lookup has a problem');
@@ -79,13 +83,27 @@ export class ExternalSlices {
     return addresses.toSorted(compareText);
   }
 
-  #faultOf(address: string, owners: ReadonlySet<string> | undefined, namespace: string): string | undefined {
+  #endpointOf(
+    address: string,
+    claims: readonly AddressClaim[],
+    { metadata, spec }: Service,
+  ): { readonly endpoint?: ResolvedEndpoint; readonly fault?: string } {
     const { allowedLocalNetworks } = this.#options;
     if (allowedLocalNetworks && isForbiddenLocalAddress(address, allowedLocalNetworks))
-      return 'a loopback or link-local address that kubernetes.allowed_local_networks does not list';
-    return owners && !owners.has(namespace)
-      ? 'which belongs to another namespace: use the cluster name of that Service, with a ReferenceGrant'
-      : undefined;
+      return {
+        fault: 'a loopback or link-local address that kubernetes.allowed_local_networks does not list',
+      };
+    if (claims.length === 0 || claims.some(({ namespace }) => namespace === metadata.namespace))
+      return { endpoint: { addresses: [address] } };
+    if (claims.some(({ ports }) => !ports)) return { fault: `which belongs to ${USE_GRANT}` };
+    // A route can use any port of an ExternalName Service, so only translation knows the one that is dialed.
+    const foreignPorts = [...new Set(claims.flatMap(({ ports = [] }) => ports))].sort((a, b) => a - b);
+    const endpoint = { addresses: [address], foreignPorts };
+    const listed = spec.ports.flatMap(({ port, targetPort }) => [port, targetPort]);
+    const refused = foreignPorts.filter((port) => listed.length === 0 || listed.includes(port));
+    return refused.length === 0
+      ? { endpoint }
+      : { endpoint, fault: `where port ${refused.join(', ')} belongs to ${USE_GRANT}` };
   }
 }
 
@@ -93,25 +111,27 @@ function nameOf({ spec }: Service): string {
   return spec.externalName ?? '';
 }
 
-function toSlice({ metadata: { namespace, name } }: Service, addresses: readonly string[]): EndpointSlice {
+function toSlice(
+  { metadata: { namespace, name } }: Service,
+  endpoints: readonly ResolvedEndpoint[],
+): EndpointSlice {
   return {
     apiVersion: 'discovery.k8s.io/v1',
     kind: 'EndpointSlice',
     metadata: { namespace, name: impliedName(name), labels: { [SERVICE_NAME_LABEL]: name } },
-    addressType: addresses[0]?.includes(':') === true ? 'IPv6' : 'IPv4',
-    endpoints: addresses.map((address) => ({ addresses: [address] })),
+    addressType: endpoints[0]?.addresses[0]?.includes(':') === true ? 'IPv6' : 'IPv4',
+    endpoints,
     ports: [],
   };
 }
 
-/** The namespaces of each known cluster IP and pod address. */
-function namespacesByAddress(
+function claimsByAddress(
   services: Iterable<Service>,
   slices: Iterable<EndpointSlice>,
-): ReadonlyMap<string, ReadonlySet<string>> {
-  const owners = new Map<string, Set<string>>();
-  forEachClusterAddress(services, slices, (address, namespace) => {
-    owners.set(address, (owners.get(address) ?? new Set<string>()).add(namespace));
+): ReadonlyMap<string, readonly AddressClaim[]> {
+  const claims = new Map<string, AddressClaim[]>();
+  forEachClusterAddress(services, slices, (address, claim) => {
+    appendTo(claims, address, claim);
   });
-  return owners;
+  return claims;
 }

@@ -1,6 +1,6 @@
 import { messageText } from '../../shared/causes/problem-message.js';
 import type { Upstream, UpstreamEndpoint } from '../../shared/ir/upstream.js';
-import type { EndpointSlice } from '../apis/core/endpoint-slice.js';
+import type { EndpointSlice, ResolvedEndpoint } from '../apis/core/endpoint-slice.js';
 import type { Service } from '../apis/core/service.js';
 import { isImplied } from '../apis/ingress/implied-names.js';
 import type { BackendTlsNode } from '../graph/policies/backend-tls-node.js';
@@ -117,7 +117,8 @@ function externalEndpoints(
   const port = typeof targetPort === 'number' && targetPort > 0 ? targetPort : target.port;
   const all = slices
     .filter(({ metadata }) => isImplied(metadata))
-    .flatMap(({ endpoints }) => endpoints.flatMap(({ addresses }) => addresses));
+    .flatMap(({ endpoints }): readonly ResolvedEndpoint[] => endpoints)
+    .flatMap(({ addresses, foreignPorts = [] }) => (foreignPorts.includes(port) ? [] : addresses));
   // Requests are balanced over IPv4 if the name has both families, because many clusters have no IPv6 route.
   const ipv4 = all.filter((address) => !address.includes(':'));
   // An endpoint is replaced when its fallbacks change, which would end the relayed connections to it.

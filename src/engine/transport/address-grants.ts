@@ -8,6 +8,7 @@ import { BoundedMap } from '../../shared/util/collections/bounded-map.js';
 export interface GrantQuery {
   readonly referrer: Referrer;
   readonly addresses: readonly string[];
+  readonly port: number;
 }
 
 /** Resolves with the addresses that the referrer may not use. Never rejects. */
@@ -28,9 +29,12 @@ export class AddressGrants {
   readonly #running = new Map<string, Promise<readonly string[]>>();
 
   /** Returns the addresses that the referrer may use, in their order. */
-  async filter(addresses: readonly string[], referrer: Referrer | undefined): Promise<readonly string[]> {
+  async filter(
+    addresses: readonly string[],
+    { referrer, port }: { readonly referrer?: Referrer | undefined; readonly port: number },
+  ): Promise<readonly string[]> {
     if (!referrer || !this.findUngranted || addresses.length === 0) return addresses;
-    const query = { referrer, addresses: addresses.toSorted() };
+    const query = { referrer, addresses: addresses.toSorted(), port };
     const key = JSON.stringify(query);
     const known = this.#results.get(key);
     const ageMs = performance.now() - (known?.at ?? -Infinity);

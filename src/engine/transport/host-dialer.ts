@@ -29,7 +29,7 @@ type Destination = Pick<
 >;
 
 interface Host {
-  readonly connections: Map<DialedConnection, Pick<ConnectOptions, 'healthKey' | 'referrer'>>;
+  readonly connections: Map<DialedConnection, Pick<ConnectOptions, 'healthKey' | 'referrer' | 'port'>>;
   usedAt: number;
   refreshedAt: number;
   /** Whether the latest refresh has failed. */
@@ -78,7 +78,7 @@ export class HostDialer {
         recheck: async () =>
           this.#usable(
             this.#healthy(
-              await this.grants.filter((await this.resolver.recheck(host)).addresses, options.referrer),
+              await this.grants.filter((await this.resolver.recheck(host)).addresses, options),
               options,
             ),
             options,
@@ -99,7 +99,7 @@ export class HostDialer {
   async endpointsOf(name: Destination): Promise<readonly Destination[]> {
     this.#use(name.address);
     const { addresses: resolved } = await this.resolver.resolve(name.address, 0);
-    const addresses = allowedOf(await this.grants.filter(resolved, name.referrer), name);
+    const addresses = allowedOf(await this.grants.filter(resolved, name), name);
     const preferred = preferredOf(addresses);
     const fallbackAddresses = addresses.filter((address) => !preferred.includes(address)).sort();
     return preferred.map((address) => ({
@@ -133,8 +133,8 @@ export class HostDialer {
         const addresses = await this.#follow(name, host);
         // Only here, because the replacement of a closed connection would start the next refresh.
         if (!addresses) return;
-        for (const [connection, { referrer }] of [...host.connections])
-          connection.checkAddress(await this.grants.filter(addresses, referrer));
+        for (const [connection, options] of [...host.connections])
+          connection.checkAddress(await this.grants.filter(addresses, options));
       }),
     );
   }
@@ -172,7 +172,7 @@ export class HostDialer {
     // If DNS is silent, the other half of the time is left for the known addresses.
     const maxWaitMs = Math.min(options.timeoutMs, options.requestTimeoutMs ?? Infinity) / 2;
     const { addresses, error } = await this.resolver.resolve(name, maxWaitMs);
-    const granted = options.referrer ? await this.grants.filter(addresses, options.referrer) : addresses;
+    const granted = options.referrer ? await this.grants.filter(addresses, options) : addresses;
     const ordered = following(host.latest, this.#healthy(granted, options));
     [host.latest] = ordered;
     const usable = this.#usable(ordered, options);

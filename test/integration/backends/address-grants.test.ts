@@ -15,13 +15,14 @@ describe('a host that resolves into another namespace', function () {
   let backend: Backend;
   let gateway: TestGateway | undefined;
 
-  const podIn = (namespace: string): object[] => [
+  const podIn = (namespace: string, port = backend.port): object[] => [
     k8s.service(`${namespace}/ledger`),
     {
       apiVersion: 'discovery.k8s.io/v1',
       kind: 'EndpointSlice',
       metadata: { namespace, name: 'ledger', labels: { 'kubernetes.io/service-name': 'ledger' } },
       addressType: 'IPv4',
+      ports: [{ name: 'http', port }],
       endpoints: [{ addresses: ['127.0.0.1'], targetRef: { kind: 'Pod', name: 'ledger-0' } }],
     },
   ];
@@ -74,6 +75,11 @@ describe('a host that resolves into another namespace', function () {
     expect(await statuses()).to.deep.equal([200, 200]);
     await gateway!.edit([...objectsOf(gateway!.ports.http, podIn('bank')), routeOf('other', 'app')]);
     await until(async () => (await statuses()).every((status) => status === 503));
+  });
+
+  it('is served on a port that the endpoint does not list, as on a node with an exporter', async () => {
+    await serve(podIn('bank', 9100));
+    expect(await statuses()).to.deep.equal([200, 200]);
   });
 
   it('is served if the own namespace has the address too', async () => {

@@ -33,6 +33,12 @@ export const EndpointSchema = Type.Object(
 );
 export type Endpoint = Described<typeof EndpointSchema>;
 
+/** An address that the name of an ExternalName Service has resolved to. */
+export type ResolvedEndpoint = Endpoint & {
+  /** The ports that belong to other namespaces there. */
+  readonly foreignPorts?: readonly number[];
+};
+
 export const EndpointPortSchema = Type.Object({
   name: Type.String({ default: '' }),
   protocol: openOneOf(['TCP', 'UDP', 'SCTP'], { default: 'TCP' }),

@@ -18,6 +18,10 @@ import type { ObjectSources } from '../../../../src/app/environment/environment.
 import { ExternalSlices } from '../../../../src/app/external-names/external-slices.js';
 import { type ResolveName, dnsResolver } from '../../../../src/shared/formats/network/name-resolver.js';
 import { withExternalNames } from '../../../../src/app/external-names/with-external-names.js';
+import { translateSnapshot } from '../../../../src/app/translation/translate-files.js';
+import { parseOptions } from '../../../../src/options/parse-options.js';
+import * as k8s from '../../../support/manifests.js';
+import { clusterFrom, objectFrom } from '../../../support/translation/cluster.js';
 import { until } from '../../../support/until.js';
 
 const service = (namespace: string, name: string, spec: Partial<Service['spec']>): Service => ({
@@ -64,6 +68,36 @@ describe('ExternalName Services', () => {
       '192.0.2.1',
     );
     expect(JSON.stringify(warnings)).to.match(/10\.96\.0\.5, which belongs to another namespace/);
+  });
+
+  it("may lead to a port of a pod's address that no Service of another namespace lists", async () => {
+    const slices = new ExternalSlices(optionsWith(() => Promise.resolve(['10.244.0.7'])));
+    const exporter = { ...PODS, ports: [{ name: 'metrics', protocol: 'TCP', port: 9100 } as const] };
+    const resolved = await slices.resolve([EXTERNAL], SERVICES, new Map([['bank/db', exporter]]));
+    const cluster = clusterFrom(
+      [
+        k8s.gatewayClass(),
+        k8s.gateway('shop/gw', [{ name: 'http', protocol: 'HTTP', port: 80 }]),
+        ...[443, 9100].map((port) =>
+          k8s.httpRoute(`shop/r${port}`, 'gw', [
+            { matches: [{ path: { value: `/${port}` } }], backendRefs: [{ name: 'nas', port }] },
+          ]),
+        ),
+      ].map((object) => objectFrom({ ...object }, 'tolerant')),
+    );
+    const { configuration } = translateSnapshot(
+      parseOptions('kubernetes: { external_names: true }', 'test'),
+      {
+        ...cluster,
+        Service: SERVICES,
+        EndpointSlice: resolved,
+      },
+    );
+    expect([...configuration.upstreams].map(({ endpoints }) => endpoints)).to.deep.equal([
+      [{ address: '10.244.0.7', port: 443 }],
+      [],
+    ]);
+    expect(JSON.stringify(warnings)).to.contain('where port 9100 belongs to another namespace');
   });
 
   it('keep their addresses while DNS fails, and lose them when the name is gone', async () => {
