@@ -53,8 +53,11 @@ concepts/policies.md:
   Restrictions fail closed:
     - a policy with a misspelled access control fails closed
     - closes what a faulty policy would guard
-  An empty annotation fails closed:
+  An annotation that is empty or misspelled fails closed:
     - fails closed if it names no policy
+    - is closed by the misspelling
+  a route stays closed until its access policies are back:
+    - keeps a route closed until its policy is back
   a passthrough Ingress fails closed:
     - on a canary Ingress stops all requests to that canary
     - disables ssl-passthrough

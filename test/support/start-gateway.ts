@@ -12,6 +12,7 @@ import { NO_LOAD_SHEDDING } from './no-load-shedding.js';
 import { sendRequest } from './send-request.js';
 import { TemporaryDirectory } from './temporary-directory.js';
 import { waitFor } from './until.js';
+import { noSettleTime } from './no-settle-time.js';
 
 export const MANAGEMENT_TOKEN = 'management-token';
 
@@ -23,7 +24,7 @@ type Objects = readonly object[] | string;
 
 export interface GatewaySetup {
   readonly objects: Objects | ((ports: GatewayPorts) => Objects | Promise<Objects>);
-  /** Merged into the configuration file, which has one worker, no load shedding, and addresses from an AddressPool. */
+  /** Merged into the configuration file, which has one worker, no load shedding, no settle time, and addresses from an AddressPool. */
   readonly config?: object | ((ports: GatewayPorts) => object);
   /** Runs the built program as a child process. By default, the gateway runs in this process and logs nothing. */
   readonly child?: LaunchOptions;
@@ -72,7 +73,7 @@ export class TestGateway {
     this.#firstText = textOf(typeof objects === 'function' ? await objects(ports) : objects);
     this.write(this.#firstText);
     const defaults = {
-      kubernetes: { defaults: { addressing: 'pool' } },
+      kubernetes: { defaults: { addressing: 'pool' }, ...noSettleTime(child?.dist) },
       engine: { workers: 1, ...NO_LOAD_SHEDDING },
       mgmt: { listen_port: ports.mgmt, token_file: this.directory.write('token', MANAGEMENT_TOKEN) },
       metrics: { listen_address: '127.0.0.1', listen_port: ports.metrics },

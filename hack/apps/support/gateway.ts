@@ -14,6 +14,7 @@ import { until } from '../../../test/support/until.js';
 import { launchChromium } from './chromium.js';
 import { fromManual, type Manifest, sampleManifests, service } from './manifests.js';
 import type { Server, TestRun } from './test-run.js';
+import { noSettleTime } from '../../../test/support/no-settle-time.js';
 
 /** Chromium resolves every name under example.com to loopback. Other clients use `localhost`. */
 const CERTIFICATE_NAMES = ['localhost', '*.example.com'];
@@ -93,7 +94,7 @@ export class Gateway {
     await this.stop();
     this.#writeObjects(setup);
     const defaults = {
-      kubernetes: { defaults: { addressing: 'pool' } },
+      kubernetes: { defaults: { addressing: 'pool' }, ...noSettleTime(setup.build) },
       engine: { workers: 2 },
       mgmt: { listen_port: this.ports.management, token_file: this.#write('token', this.managementToken) },
       metrics: { listen_address: '127.0.0.1', listen_port: this.ports.metrics },

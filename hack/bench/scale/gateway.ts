@@ -8,6 +8,7 @@ import { GatewayProcess } from '../../../test/support/launch-gateway.js';
 import { waitFor } from '../../../test/support/until.js';
 import type { ScaleInput } from './scale-input.js';
 import { addressOf, GATEWAYS, hostOf, PORT } from './objects.js';
+import { noSettleTime } from '../../../test/support/no-settle-time.js';
 
 /** What a route returns: the marker of the route and the name of the origin. */
 export interface Response {
@@ -35,7 +36,11 @@ export class MeasuredGateway {
     writeFileSync(
       configuration,
       stringify({
-        kubernetes: { defaults: { addressing: 'pool' }, ingress: { controllers: ['k8s.io/ingress-nginx'] } },
+        kubernetes: {
+          defaults: { addressing: 'pool' },
+          ingress: { controllers: ['k8s.io/ingress-nginx'] },
+          ...noSettleTime(process.env['BUILD']),
+        },
         mgmt: { listen_port: management },
         metrics: { listen_address: '127.0.0.1', listen_port: metrics },
         logging: { log_level: process.env['UNTIDY'] === undefined ? 'warn' : 'error' },

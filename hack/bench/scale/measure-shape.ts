@@ -18,6 +18,7 @@ import { inParallel } from './in-parallel.js';
 import { type FakeCluster, openCluster } from './inputs.js';
 import { editOfEveryRoute, type Ports, type Shape, sharedObjects, type Tenant } from './shapes.js';
 import { CACHE_BYTES, originHandler, SiteTraffic, statusOf } from './site-traffic.js';
+import { noSettleTime } from '../../../test/support/no-settle-time.js';
 
 const WORKERS = Number(process.env['WORKERS'] ?? 1);
 const CHANGES = Number(process.env['CHANGES'] ?? 9);
@@ -197,6 +198,7 @@ class ShapeRun {
         leader_election: { enabled: false },
         published_service: { namespace: 'infra', name: 'edge' },
         ingress,
+        ...noSettleTime(process.env['BUILD']),
       },
       engine: { workers: WORKERS, warm_up: '0s', max_queue_delay: '0s' },
       caches: { default: { memory: { max_size_bytes: CACHE_BYTES } } },

@@ -17,9 +17,11 @@ import { StatusCache } from '../../control-plane/kube/watch/status-cache.js';
 import { listReplicas, replicaNames } from '../../control-plane/purges/replica-names.js';
 import type { QueryAccess } from '../../control-plane/queries/query-runner.js';
 import { hostRecordIn, hostRecordLocation } from '../../control-plane/status/host-record-writer.js';
+import { findMissingConfigMap } from '../../control-plane/status/missing-config-map.js';
 import { findMissingListeners } from '../../control-plane/status/missing-listeners.js';
 import { secretScope } from '../../control-plane/secrets/secret-scope.js';
 import type { KubernetesOptions } from '../../options/sections/kubernetes.js';
+import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import type { Metrics } from '../../shared/telemetry/metrics.js';
 import { reportGatewayApi } from '../../operations/diagnostics/report-gateway-api.js';
 import type { ClusterAccess, ClusterConnection } from './cluster-access.js';
@@ -44,7 +46,10 @@ export function connectCluster(connection: ClusterConnection, client = httpClien
     metrics,
   });
   const replicas = async () => options.publishedService && listReplicas(client, options.publishedService);
-  const rollout = new RolloutCheck(replicaName(), replicas);
+  const { ownService } = options;
+  const rollout = new RolloutCheck(replicaName(), async () =>
+    ownService === undefined ? undefined : listReplicas(client, parseNamespacedName(ownService)),
+  );
   const writers = new ClusterWriters(connection, access);
   return {
     sources: clusterSources(connection, access, writers),
@@ -62,10 +67,7 @@ export function connectCluster(connection: ClusterConnection, client = httpClien
     replicas,
     ...(!options.isReadOnly && { purgeTimes: new PurgeTimes(client, access.hostRecord.namespace) }),
     ...(!options.isReadOnly && { queries: queryAccess(access, options) }),
-    findMissing: (outcome, isLeading) =>
-      // The leader's own statuses are authoritative. A read-only replica could wait forever on a status that
-      // is never corrected.
-      findMissing(outcome, access, { rollout, followsStatus: !isLeading && !options.isReadOnly }),
+    findMissing: (outcome, isLeading) => findMissing(outcome, access, { rollout, options, isLeading }),
     close: () => {
       report.unsubscribe();
       return client.close();
@@ -90,20 +92,34 @@ function httpClient({ input, version, clock }: ClusterConnection): ClusterAccess
   return new HttpKubeClient(authentication, `trickster-gateway/${version}`);
 }
 
-/** A certificate or a namespace that only this pod lacks pauses a rollout, but does not prevent scaling. */
+/** A certificate, a namespace or an Ingress class that only this pod lacks pauses a rollout, but does not prevent scaling. */
 function findMissing(
-  { cluster, statuses }: Parameters<Environment['findMissing']>[0],
+  { cluster, statuses, events, closedClasses = [] }: Parameters<Environment['findMissing']>[0],
   access: ClusterAccess,
-  { rollout, followsStatus }: { readonly rollout: RolloutCheck; readonly followsStatus: boolean },
+  {
+    rollout,
+    options,
+    isLeading,
+  }: { readonly rollout: RolloutCheck; readonly options: KubernetesOptions; readonly isLeading: boolean },
 ): readonly string[] {
   if (!access.discovery.find('Gateway') && !statuses.some(({ object }) => object.kind === 'Ingress'))
     return ['the cluster serves neither the Gateway API CRDs nor Ingress; install the Gateway API'];
+  // The leader's own statuses are authoritative. A read-only replica could wait forever on a status that is never
+  // corrected.
+  const followsStatus = !isLeading && !options.isReadOnly;
   const listeners = (portsOnly: boolean): readonly string[] =>
     followsStatus ? findMissingListeners(statuses, (key) => access.statuses.get(key), { portsOnly }) : [];
   const unread = describeGaps(
     (cluster.gaps ?? []).filter(({ blocksChanges, state }) => blocksChanges && state === 'unreadable'),
   );
-  const missing = [...listeners(false), ...unread];
+  // Read-only replicas keep no record, so the others may have started a class that this one may not.
+  const classes = options.isReadOnly ? closedClasses : [];
+  const missing = [
+    ...listeners(false),
+    ...unread,
+    ...findMissingConfigMap(events, options.ingress.nginxConfigMap),
+    ...classes,
+  ];
   if (missing.length === 0) return missing;
   const reason = rollout.poll();
   // Without a list of the replicas, only a status shows that another one serves more.

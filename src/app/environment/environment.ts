@@ -38,7 +38,10 @@ export interface Environment {
   /** Absent without a cluster, and in a read-only replica. */
   readonly queries?: QueryAccess;
   /** Describes what an outcome shows as not served although it should be. Another replica may serve it. */
-  findMissing(outcome: Pick<PassOutcome, 'cluster' | 'statuses'>, isLeading: boolean): readonly string[];
+  findMissing(
+    outcome: Pick<PassOutcome, 'cluster' | 'statuses' | 'events' | 'closedClasses'>,
+    isLeading: boolean,
+  ): readonly string[];
   /** Rejects with ERR_CONFIG_INVALID if the input is unsafe to start with. Absent in a cluster. */
   readonly checkInput?: () => Promise<void>;
   /** After the writers have stopped. */

@@ -90,13 +90,18 @@ export function pipelineModule(parts: PipelineParts): ContainerModule {
               settings$,
               accessControls$,
               usage: input.usage && { ...input.usage, options: () => options$.value },
+              hostRecordIn: input.hostRecordIn,
             },
             new TracedPass(
               { translate, engine },
               { clock, consumer },
               (traced) => new ControlPass({ ...traced, ...steps, logger, metrics, clock }),
             ),
-            { debounceMs: input.debounceMs, onStillSynced: syncRecorder(metrics, clock) },
+            {
+              debounceMs: input.debounceMs,
+              settleMs: kubernetes.settleMs,
+              onStillSynced: syncRecorder(metrics, clock),
+            },
           ),
         [{ serviceIdentifier: TOKENS.Reconciler, isMultiple: true }, TOKENS.Engine, TOOLS],
       )
@@ -133,6 +138,7 @@ function createTranslate(
 ): Translate {
   const { publishedService: published } = options$.value.kubernetes;
   let current: CurrentTranslator | undefined;
+  let passedChecks: readonly string[] = [];
   return (input) => {
     const { settings } = input;
     if (current?.settings !== settings || current.secrets.isOutdated()) {
@@ -141,11 +147,14 @@ function createTranslate(
       const translator = createTranslator(settings, { ...libraries, hasExpired, isSecretRead });
       current = { settings, secrets, translator };
     }
-    return current.translator({
+    const translation = current.translator({
       ...input,
+      passedChecks,
       ...publishedService(input.cluster, published),
       ...(sources.hostRecordIn && { hostRecord: sources.hostRecordIn(input.cluster) }),
     });
+    passedChecks = translation.classChecks.passed;
+    return translation;
   };
 }
 

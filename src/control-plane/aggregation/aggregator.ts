@@ -20,6 +20,7 @@ import {
   of,
   type SchedulerLike,
   share,
+  startWith,
   Subject,
   switchMap,
   tap,
@@ -31,12 +32,14 @@ import { type ClusterSnapshot, EMPTY_CLUSTER, withForeignPolicies } from '../api
 import type { ForeignPolicy } from '../apis/foreign-policy.js';
 import { KINDS } from '../apis/kinds.js';
 import type { SourceGap } from '../apis/source-gaps.js';
+import { AwaitedPolicies } from '../graph/policies/trickster-traffic/recorded-policies.js';
 import { processLatest } from '../kube/queue/process-latest.js';
 import type { ResourceSource } from '../kube/watch/resource-source.js';
 import { sameValue } from '../kube/watch/same-value.js';
 import { ChangeGate } from './change-gate.js';
 import type { PassInput, PassOutcome } from './control-pass.js';
 import { ObjectUsage, type UsageInputs } from './object-usage.js';
+import { SettlingChanges } from './settling-changes.js';
 import { UsedChanges } from './used-changes.js';
 
 /** The delay before a port that was in use, or an address that was missing, is tried again. */
@@ -57,6 +60,8 @@ export interface AggregatorInputs {
   readonly accessControls$: Observable<PassInput['accessControls']>;
   /** Absent: every object counts as used. */
   readonly usage?: UsageInputs | undefined;
+  /** The record of hostnames in a snapshot. Absent without a cluster. */
+  readonly hostRecordIn?: ((cluster: ClusterSnapshot) => string) | undefined;
 }
 
 export interface AggregatorSettings {
@@ -65,6 +70,8 @@ export interface AggregatorSettings {
    * iteration.
    */
   readonly debounceMs: number;
+  /** See {@link SettlingChanges}. Absent or 0: no change waits. */
+  readonly settleMs?: number;
   readonly scheduler?: SchedulerLike;
   /** Called for a change that needs no pass, if the last pass has succeeded. */
   readonly onStillSynced?: () => void;
@@ -77,14 +84,14 @@ export class Aggregator {
   constructor(
     inputs: AggregatorInputs,
     pass: Pass,
-    { debounceMs, scheduler = asyncScheduler, onStillSynced }: AggregatorSettings,
+    { debounceMs, settleMs = 0, scheduler = asyncScheduler, onStillSynced }: AggregatorSettings,
   ) {
     let isSynced = false;
     const onSkip = (): void => {
       if (isSynced) onStillSynced?.();
     };
     const input$ = defer(() =>
-      passInputs(inputs, { quietMs: debounceMs, maxMs: debounceMs * 5 }, scheduler, onSkip),
+      passInputs(inputs, { quietMs: debounceMs, maxMs: debounceMs * 5, settleMs }, scheduler, onSkip),
     );
     const unserved$ = new Subject<PassInput | undefined>();
     const again$ = unserved$.pipe(
@@ -114,7 +121,7 @@ export class Aggregator {
 
 function passInputs(
   inputs: AggregatorInputs,
-  times: BurstTimes,
+  times: BurstTimes & { readonly settleMs: number },
   scheduler: SchedulerLike,
   onSkip: () => void,
 ): Observable<PassInput> {
@@ -126,7 +133,14 @@ function passInputs(
     settings$,
     accessControls$,
   } = inputs;
+  const awaited = new AwaitedPolicies();
+  const settling = new SettlingChanges(times.settleMs);
   const gate = new ChangeGate();
+  const settlesIn$ = new Subject<number | undefined>();
+  const settled$ = settlesIn$.pipe(
+    switchMap((ms) => (ms === undefined ? EMPTY : timer(ms, scheduler))),
+    startWith(0),
+  );
   const usage = inputs.usage && new ObjectUsage(inputs.usage);
   // combineLatest waits for every source: no partial cluster is ever translated.
   const snapshots$ = combineLatest(
@@ -139,12 +153,16 @@ function passInputs(
     accessControls$,
     foreignPolicies$,
   ]);
-  return combineLatest([observed$, gaps$]).pipe(
+  return combineLatest([observed$, gaps$, settled$]).pipe(
     debounce(times, scheduler),
     map(([observed, gaps]) => {
       const [snapshots, installedKinds, settings, accessControls, foreignPolicies] = observed;
-      const all = withForeignPolicies(toCluster(snapshots), foreignPolicies);
-      const used = usage ? usage.select(all, gaps, settings) : all;
+      const listed = withForeignPolicies(toCluster(snapshots), foreignPolicies);
+      const all = awaited.addTo(listed, inputs.hostRecordIn?.(listed) ?? '');
+      // The gate comes last, so that nothing settles while the source of a policy is not current.
+      const settled = gate.hasStarted ? settling.follow(all, scheduler.now()) : settling.start(all);
+      settlesIn$.next(settling.nextInMs);
+      const used = usage ? usage.select(settled, gaps, settings) : settled;
       const cluster = used && gate.admit(used, gaps, settings.ingress.nginxConfigMap);
       return cluster && { observed, input: { cluster, installedKinds, settings, accessControls } };
     }),

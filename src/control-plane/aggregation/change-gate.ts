@@ -34,6 +34,11 @@ export class ChangeGate {
   #admitted: ClusterSnapshot | undefined;
   #cutOff: readonly string[] = [];
 
+  /** Whether enough was known for a first configuration. */
+  get hasStarted(): boolean {
+    return this.#admitted !== undefined;
+  }
+
   /**
    * The snapshot to translate, with its gaps. Undefined while too little is known for a first configuration.
    *

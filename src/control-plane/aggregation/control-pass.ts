@@ -43,6 +43,8 @@ export interface PassOutcome {
   readonly events: readonly PlannedEvent[];
   readonly infrastructure: readonly PlannedService[];
   readonly obsoleteServices: Translation['obsoleteServices'];
+  /** Describes the adopted classes that a check keeps from starting. */
+  readonly closedClasses?: readonly string[];
   /** Absent if the configuration is not served. */
   readonly planHostRecord?: Translation['planHostRecord'];
   /** Undefined if the engine rejected the configuration. The last good one then stays in service. */
@@ -113,6 +115,7 @@ export class ControlPass {
         events,
         infrastructure,
         obsoleteServices,
+        closedClasses: translation.classChecks.closed,
         planHostRecord: translation.planHostRecord,
         result,
       };

@@ -30,6 +30,10 @@ export interface KubernetesObject {
   readonly invalidReason?: string;
   /** The policy's invalid fields cannot affect TCP, TLS and UDP routes, so those routes are still served. */
   readonly failsOnlyHttp?: boolean;
+  /** A new route that is not served yet, because its policy may still arrive. */
+  readonly isPending?: boolean;
+  /** Stands for a policy that a restore has not brought back. Its targets fail closed. */
+  readonly isAwaited?: boolean;
 }
 
 export interface Condition extends WithMessage<ProblemRecord> {

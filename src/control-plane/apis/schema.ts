@@ -1,6 +1,7 @@
 import { Type, type Static, type TProperties, type TSchema, type TUnsafe } from '@sinclair/typebox';
 
 import type { UnsupportedValue } from './unsupported-value.js';
+import { resemblesRequiredPolicies } from './ingress/required-policies-annotation.js';
 import { KONG_ROUTE_ANNOTATIONS } from './kong.js';
 
 /**
@@ -178,8 +179,8 @@ export interface MapOptions {
   readonly maxProperties?: number;
   readonly description?: string;
   readonly keepKeys?: readonly string[];
-  /** Further prefixes, whose entries are dropped without an error unless they are text. */
-  readonly keepTextKeys?: readonly string[];
+  /** Selects further keys, whose entries are dropped without an error unless they are text. */
+  readonly keepsText?: (key: string) => boolean;
   readonly 'x-kubernetes-validations'?: readonly Validation[];
 }
 
@@ -207,8 +208,11 @@ export function labelValue() {
  * change.
  */
 const KEPT_ANNOTATIONS = ['trickstercache.org/'];
-/** Kept only to report an access annotation on the wrong kind, so they must not make the object invalid. */
-const REPORTED_ANNOTATIONS = ['nginx.ingress.kubernetes.io/'];
+
+/** An access annotation that is misspelled or on the wrong kind. Its value must not make the object invalid. */
+function isMistakenAnnotation(key: string): boolean {
+  return key.startsWith('nginx.ingress.kubernetes.io/') || resemblesRequiredPolicies(key);
+}
 
 const metadataOf = (annotations: readonly string[]) => ({
   name: subdomain(),
@@ -217,7 +221,7 @@ const metadataOf = (annotations: readonly string[]) => ({
   creationTimestamp: Type.Optional(Type.String()),
   deletionTimestamp: Type.Optional(Type.String()),
   labels: Type.Optional(mapOf(labelValue())),
-  annotations: Type.Optional(textMap({ keepKeys: annotations, keepTextKeys: REPORTED_ANNOTATIONS })),
+  annotations: Type.Optional(textMap({ keepKeys: annotations, keepsText: isMistakenAnnotation })),
 });
 
 /** What is not kept of an object, and what more of its annotations is. */

@@ -17,7 +17,7 @@ import { ACCESS_ROLES } from '../apis/source-gaps.js';
 import { parseObject } from '../apis/validate.js';
 import { fieldPath, type FieldProblem, itemPath } from '../apis/validation/field-problem.js';
 import { propertyOf, type SchemaNode, valuesOf } from '../apis/validation/schema-node.js';
-import { REQUIRED_POLICIES } from '../apis/ingress/required-policies-annotation.js';
+import { resemblesRequiredPolicies } from '../apis/ingress/required-policies-annotation.js';
 import type { RawObject } from './identify.js';
 
 /** Routes and Gateways count, because a broader one takes the requests of one that is missing. */
@@ -229,5 +229,5 @@ function accessAnnotationsOf({ kind, metadata }: RawObject): readonly (readonly 
 }
 
 function isAccessAnnotation(name: string, kind: unknown): boolean {
-  return kind === 'Ingress' ? ACCESS_ANNOTATION.test(name) : name === REQUIRED_POLICIES;
+  return kind === 'Ingress' ? ACCESS_ANNOTATION.test(name) : resemblesRequiredPolicies(name);
 }

@@ -41,6 +41,7 @@ import { RouteKindsResolver } from './nodes/route-kinds-resolver.js';
 import { ForeignRestrictions } from './policies/foreign/foreign-restrictions.js';
 import { PolicyResolver } from './policies/policies.js';
 import { RequiredPolicies } from './policies/trickster-traffic/required-policies.js';
+import { UnrestoredPolicies } from './policies/trickster-traffic/unrestored-policies.js';
 import { findNearMisses, type NearMiss } from './references/near-misses.js';
 import type { GraphSettings } from './settings.js';
 import { findHttp3Conflicts, resolveHttp3 } from './conflicts/http3-ports.js';
@@ -69,6 +70,7 @@ export class GraphBuilder {
   readonly #policies: PolicyResolver;
   readonly #required = this.#caches.keep(new RequiredPolicies());
   readonly #lateIdentities = this.#caches.keep(new LateIdentities());
+  readonly #unrestored = this.#caches.keep(new UnrestoredPolicies());
   readonly #foreign = this.#caches.keep(new ForeignRestrictions());
   readonly #gatewayResults = this.#caches.keep(new Memo<ResolvedGateway>());
   readonly #setResults = new ListenerSetResolver();
@@ -151,7 +153,7 @@ export class GraphBuilder {
     const checked = this.#required.apply(
       this.#lateIdentities.apply({ routes: routes.routes, policies }, tables),
     );
-    const restricted = this.#foreign.apply({ cluster, tables, ...checked });
+    const restricted = this.#foreign.apply({ cluster, tables, ...this.#unrestored.apply(checked) });
     const nearMisses = this.#nearMisses.keep('all', findNearMisses(foreignParentRoutes, cluster, tables));
     this.#caches.endGeneration();
     return {

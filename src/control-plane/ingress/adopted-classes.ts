@@ -1,68 +1,140 @@
 /**
- * Closes a class of another controller if serving it would drop a restriction that is not on its Ingresses: the private
- * address of that controller's Services, or the access settings of an ingress-nginx ConfigMap that the class does not get.
+ * Keeps a class of another controller from starting if serving it would drop a restriction that is not on its Ingresses:
+ * the less public address of that controller's Services, or the access settings of an ingress-nginx ConfigMap that the
+ * class does not get.
+ *
+ * Those objects are not ours, and change when the controller is removed. A class that was served has therefore passed its
+ * checks for good. Only a change on our side, such as a more public Service, makes it take one again.
  */
+import { messageText } from '../../shared/causes/problem-message.js';
 import { changedKeys } from '../../shared/util/collections/differences.js';
 import { shareStructure } from '../../shared/util/collections/share-structure.js';
-import { sortedBy } from '../../shared/util/collections/collections.js';
 import { type ClusterSnapshot, EMPTY_CLUSTER } from '../apis/cluster-snapshot.js';
 import type { ConfigMap } from '../apis/core/config-map.js';
 import type { Service } from '../apis/core/service.js';
-import { controllerOfClass, isSwitchedOff } from '../apis/ingress/foreign-annotations.js';
+import { controllerOfClass } from '../apis/ingress/foreign-annotations.js';
 import {
   controllerOfService,
   isNamedLikeNginx,
   isNginxConfigMap,
 } from '../apis/ingress/former-controller.js';
-import { type IngressClass, NGINX_CONTROLLER, RELEASE_NAMESPACE } from '../apis/ingress/ingress-class.js';
-import { keyOf, type KubernetesObject, type ObjectMeta } from '../apis/meta.js';
-import { isVisiblyPrivate } from '../graph/addresses/service-restrictions.js';
-import { hasAccessRestriction } from '../snippets/directive-kinds.js';
+import type { Ingress } from '../apis/ingress/ingress.js';
+import { NGINX_CONTROLLER } from '../apis/ingress/ingress-class.js';
+import { keyOf } from '../apis/meta.js';
+import { gapOf } from '../apis/source-gaps.js';
+import { exposureOf, EXPOSURES } from '../graph/addresses/service-restrictions.js';
+import { namesHostname, RESTORED_LINE } from '../graph/conflicts/host-record.js';
+import { Memo } from '../graph/memory/memo.js';
 import type { AnnotationProblem } from './annotations/annotation-reader.js';
-import { type IngressSettings, isNginxController } from './settings.js';
+import { type Adopted, installedWith, lacksConfigMap, restrictionOfClass } from './former-installation.js';
+import { claimIngress, type IngressSettings } from './settings.js';
 
-/** Why each closed class is closed, by its name. */
-export type ClosedClasses = ReadonlyMap<string, AnnotationProblem>;
+/** The problem of each class that has one, by its name. With `isGuard`, the class is closed. */
+export type ClassProblems = ReadonlyMap<string, AnnotationProblem>;
 
-const INSTANCE = 'app.kubernetes.io/instance';
-const USUAL_NAMESPACE =
-  /(?:^|-)(?:ingress|nginx|traefik|haproxy|kong|(?:project)?contour|apisix|pomerium)(?:-|$)|^kube-system$/;
-const ACCESS_KEY =
-  /^(?:(?:white|deny)list-source-range|block-(?:cidrs|user-agents|referers)|global-auth-url|enable-modsecurity)$/;
+export interface ClassChecks {
+  readonly problems: ClassProblems;
+  /** As `CLASS:CHECK`, sorted. A check is `ConfigMap`, or the exposure of the gateway's Service. */
+  readonly passed: readonly string[];
+  /** Describes each class with Ingresses that is closed by a check. */
+  readonly closed: readonly string[];
+}
+
+/** What is known of the checks that classes have passed. */
+export interface CheckHistory {
+  readonly record: { readonly hostnames: string; readonly passedChecks: readonly string[] | undefined };
+  /** By this process. */
+  readonly passedChecks: readonly string[];
+}
+
+interface Check {
+  readonly name: string;
+  readonly problem: AnnotationProblem | undefined;
+  readonly isPassed: boolean;
+}
+
+const NO_CHECKS: ClassChecks = { problems: new Map(), passed: [], closed: [] };
+const CONFIG_MAP_CHECK = 'ConfigMap';
 
 export class AdoptedClasses {
   readonly #settings: IngressSettings;
   readonly #services = new Map<string, Service>();
   readonly #configMaps = new Map<string, ConfigMap>();
   #seen = EMPTY_CLUSTER;
-  #closed: ClosedClasses = new Map();
+  readonly #ingresses = new Memo<readonly Ingress[]>((_, ingresses) => ingresses);
+  #checks = NO_CHECKS;
 
   constructor(settings: IngressSettings) {
     this.#settings = settings;
   }
 
-  /** The result keeps its identity while it is the same. */
-  closedIn(cluster: ClusterSnapshot): ClosedClasses {
-    const { adoptedControllers = [], isConverting = false } = this.#settings;
-    if (adoptedControllers.length === 0 || isConverting) return this.#closed;
+  /** The parts of the result keep their identity while they are the same. */
+  check(cluster: ClusterSnapshot, history: CheckHistory): ClassChecks {
+    if ((this.#settings.adoptedControllers ?? []).length === 0) return NO_CHECKS;
+    this.#follow(cluster);
+    const known = new Set([...(history.record.passedChecks ?? []), ...history.passedChecks]);
+    const classes = this.#classesOf(cluster);
+    const results = classes.map((ingressClass) => {
+      const { name } = ingressClass.metadata;
+      const checks = [
+        ...this.#checkAddress(ingressClass, cluster, known, history.record),
+        ...this.#checkConfigMap(ingressClass, known),
+      ];
+      const failed = checks.find(({ problem, isPassed }) => problem && !isPassed)?.problem;
+      const isServed = (): boolean => !failed && isCurrent(cluster) && this.#isInUse(name, cluster);
+      const passed = checks.filter(({ isPassed }) => isPassed || isServed());
+      const warning = checks.find((one) => one.name === CONFIG_MAP_CHECK)?.problem;
+      const problem = failed ?? (warning && { ...warning, isGuard: false });
+      return { name, problem, failed, passed: passed.map((one) => `${name}:${one.name}`) };
+    });
+    // A restore may not have brought a class back yet.
+    const awaited = history.record.hostnames.startsWith(RESTORED_LINE)
+      ? [...known].filter((one) => !classes.some(({ metadata }) => one.startsWith(`${metadata.name}:`)))
+      : [];
+    const closed = results.flatMap(({ name, failed }) =>
+      failed && this.#isInUse(name, cluster) ? describeClosed(name, failed) : [],
+    );
+    const before = this.#checks;
+    const problems = results.flatMap(({ name, problem }) =>
+      problem ? [[name, shareStructure(before.problems.get(name), problem)] as const] : [],
+    );
+    const isSame =
+      problems.length === before.problems.size &&
+      problems.every(([name, one]) => before.problems.get(name) === one);
+    return (this.#checks = {
+      problems: isSame ? before.problems : new Map(problems),
+      passed: shareStructure(before.passed, [...awaited, ...results.flatMap(({ passed }) => passed)].sort()),
+      closed,
+    });
+  }
+
+  #follow(cluster: ClusterSnapshot): void {
     follow(
       this.#services,
       this.#seen.Service,
       cluster.Service,
-      (one) => controllerOfService(one) !== undefined,
+      (one) => one.metadata.deletionTimestamp === undefined && controllerOfService(one) !== undefined,
     );
     follow(this.#configMaps, this.#seen.ConfigMap, cluster.ConfigMap, (one) =>
       isNginxConfigMap(one.metadata),
     );
     this.#seen = cluster;
-    const closed = this.#classesOf(cluster).flatMap((ingressClass) => {
-      const { name } = ingressClass.metadata;
-      const problem = this.#privateService(ingressClass, cluster) ?? this.#unappliedConfigMap(ingressClass);
-      return problem ? [[name, shareStructure(this.#closed.get(name), problem)] as const] : [];
-    });
-    const isSame =
-      closed.length === this.#closed.size && closed.every(([name, one]) => this.#closed.get(name) === one);
-    return isSame ? this.#closed : (this.#closed = new Map(closed));
+  }
+
+  #ingressesOf(name: string, { Ingress, IngressClass }: ClusterSnapshot): readonly Ingress[] {
+    return this.#ingresses.get(name, [Ingress, IngressClass], () =>
+      [...Ingress.values()].filter(
+        (one) => claimIngress(one, IngressClass, this.#settings)?.className === name,
+      ),
+    );
+  }
+
+  #isInUse(name: string, cluster: ClusterSnapshot): boolean {
+    const { tcpServicesConfigMap, udpServicesConfigMap } = this.#settings;
+    return (
+      (tcpServicesConfigMap ?? udpServicesConfigMap) !== undefined ||
+      this.#ingressesOf(name, cluster).length > 0
+    );
   }
 
   /** The legacy annotation can name a class of ingress-nginx that has no IngressClass. */
@@ -78,88 +150,78 @@ export class AdoptedClasses {
     ];
   }
 
-  #unappliedConfigMap(ingressClass: Adopted): AnnotationProblem | undefined {
-    if (!lacksConfigMap(ingressClass, this.#configMaps, this.#settings)) return undefined;
+  #checkConfigMap(ingressClass: Adopted, known: ReadonlySet<string>): readonly Check[] {
+    if (!lacksConfigMap(ingressClass, this.#configMaps, this.#settings)) return [];
     const restriction = restrictionOfClass(ingressClass, this.#configMaps);
     const message =
       this.#settings.nginxConfigMap === undefined
         ? 'restricts access in ingress-nginx, but the gateway does not read this ConfigMap: name it in kubernetes.ingress.nginx_configmap'
         : 'restricts access in ingress-nginx, but does not apply to this class: serve the class with an installation of its own, and name this ConfigMap in its kubernetes.ingress.nginx_configmap';
-    return restriction && { ...restriction, type: 'unsupported', message, isGuard: true };
+    return [
+      {
+        name: CONFIG_MAP_CHECK,
+        problem: restriction && { ...restriction, type: 'unsupported', message, isGuard: true },
+        isPassed: known.has(`${ingressClass.metadata.name}:${CONFIG_MAP_CHECK}`),
+      },
+    ];
   }
 
-  #privateService(ingressClass: Adopted, { Service }: ClusterSnapshot): AnnotationProblem | undefined {
-    const { ownService = '', allowsPublicAddress = false, nginxControllers = [] } = this.#settings;
-    const own = Service.get(ownService);
-    if (allowsPublicAddress || !own || isVisiblyPrivate(own)) return undefined;
+  #checkAddress(
+    ingressClass: Adopted,
+    cluster: ClusterSnapshot,
+    known: ReadonlySet<string>,
+    record: CheckHistory['record'],
+  ): readonly Check[] {
+    const { ownService = '', allowsPublicAddress = false } = this.#settings;
+    if (allowsPublicAddress) return [];
+    const { name } = ingressClass.metadata;
+    const own = cluster.Service.get(ownService);
+    const exposure = own ? exposureOf(own) : 0;
+    const earlier = EXPOSURES.slice(exposure).findLast((one) => known.has(`${name}:${one}`));
+    if (earlier) return [{ name: earlier, problem: undefined, isPassed: true }];
+    if (exposure === 0) return [];
+    const [widest] = this.#servicesOf(ingressClass).toSorted((a, b) => exposureOf(b) - exposureOf(a));
+    const check = { name: EXPOSURES[exposure] ?? '', problem: undefined, isPassed: false };
+    if (!widest || exposureOf(widest) >= exposure) return [check];
+    // The writer of a record without checks has served every class whose hostnames it has, unless its former controller
+    // had only private load balancers.
+    const isPassed =
+      record.passedChecks === undefined &&
+      exposureOf(widest) > 0 &&
+      this.#ingressesOf(name, cluster).some((one) => isRecorded(one, record.hostnames));
+    return [{ ...check, problem: lessPublicProblem(widest, ownService), isPassed }];
+  }
+
+  #servicesOf(ingressClass: Adopted): readonly Service[] {
+    const { nginxControllers = [] } = this.#settings;
     const { controller: name } = ingressClass.spec;
     // The Services of both controllers for nginx have similar labels.
     const controller =
       name.includes('nginx') || nginxControllers.includes(name) ? 'nginx' : controllerOfClass(name);
-    const old = installedWith(ingressClass, this.#services).filter(
+    return installedWith(ingressClass, this.#services).filter(
       (one) => controllerOfService(one) === controller,
     );
-    const [first] = old;
-    if (!first || !old.every(isVisiblyPrivate)) return undefined;
-    const message = `of the class's former controller is private, and the gateway's Service ${ownService} is not: copy its type, load balancer annotations and source ranges, or set kubernetes.ingress.allow_public_address: true`;
-    return { annotation: '', service: keyOf(first), type: 'unsupported', message, isGuard: true };
   }
 }
 
-type Adopted = Pick<IngressClass, 'metadata' | 'spec'>;
-
-/** Whether a class of ingress-nginx gets no ConfigMap, or that of another release of ingress-nginx. */
-export function lacksConfigMap(
-  { metadata, spec: { controller } }: Adopted,
-  configMaps: ReadonlyMap<string, ConfigMap>,
-  settings: IngressSettings,
-): boolean {
-  if (!isNamedLikeNginx(controller)) return false;
-  const { nginxConfigMap, nginxAnnotations } = settings;
-  if (nginxConfigMap === undefined || !(nginxAnnotations || isNginxController(controller, settings)))
-    return true;
-  const named = configMaps.get(nginxConfigMap)?.metadata;
-  return named !== undefined && isNginxConfigMap(named) && !mayShareRelease(metadata, named);
+function lessPublicProblem(former: Service, ownService: string): AnnotationProblem {
+  const reach = exposureOf(former) === 0 ? 'is private' : `has the type ${former.spec.type}`;
+  const message = `of the class's former controller ${reach}, and the gateway's Service ${ownService} is more public: copy its type, load balancer annotations and source ranges, or set kubernetes.ingress.allow_public_address: true`;
+  return { annotation: '', service: keyOf(former), type: 'unsupported', message, isGuard: true };
 }
 
-/** The first key that restricts access in a ConfigMap of the ingress-nginx that has served a class. */
-export function restrictionOfClass(
-  ingressClass: Adopted,
-  configMaps: ReadonlyMap<string, ConfigMap>,
-): { readonly annotation: string; readonly configMap: string } | undefined {
-  for (const configMap of installedWith(ingressClass, configMaps)) {
-    if (!isNginxConfigMap(configMap.metadata)) continue;
-    const [annotation] = Object.entries(configMap.data ?? {}).find(restrictsAccess) ?? [];
-    if (annotation !== undefined) return { annotation, configMap: keyOf(configMap) };
-  }
-  return undefined;
+function describeClosed(className: string, { service, configMap = '', message }: AnnotationProblem): string {
+  const subject = service === undefined ? `ConfigMap ${configMap}` : `Service ${service}`;
+  return `IngressClass ${className}: ${subject} ${messageText(message)}`;
 }
 
-/**
- * The objects that may belong to the installation of a class. Any team can create objects with these labels, so they count
- * only in the namespace of the class's Helm release or, if that is unknown, in those that are usual for an Ingress controller.
- */
-function installedWith<T extends KubernetesObject>(
-  { metadata }: Adopted,
-  objects: ReadonlyMap<string, T>,
-): readonly T[] {
-  const home = metadata.annotations?.[RELEASE_NAMESPACE];
-  const isNear = (namespace = ''): boolean =>
-    home === undefined ? USUAL_NAMESPACE.test(namespace) : namespace === home;
-  return sortedBy(objects.values(), keyOf).filter(
-    (one) => isNear(one.metadata.namespace) && mayShareRelease(metadata, one.metadata),
-  );
+/** An object that could not be read may fail a check. */
+function isCurrent(cluster: ClusterSnapshot): boolean {
+  return ['Service', 'ConfigMap'].every((kind) => gapOf(cluster, { kind }) === undefined);
 }
 
-function mayShareRelease(a: Pick<ObjectMeta, 'labels'>, b: Pick<ObjectMeta, 'labels'>): boolean {
-  const first = a.labels?.[INSTANCE];
-  const second = b.labels?.[INSTANCE];
-  return first === undefined || second === undefined || first === second;
-}
-
-function restrictsAccess([key, value]: readonly [string, string]): boolean {
-  if (/^(?:http|server|location)-snippet$/.test(key)) return hasAccessRestriction(value);
-  return ACCESS_KEY.test(key) && !isSwitchedOff(key, value.trim());
+function isRecorded({ metadata, spec: { rules = [{}] } }: Ingress, hostnames: string): boolean {
+  return rules.some(({ host = '' }) => namesHostname(hostnames, metadata.namespace, host));
 }
 
 function follow<T>(

@@ -7,7 +7,7 @@ import { type Lookup, viewOf } from '../graph/memory/lookup.js';
 import { isPermitted } from '../graph/references/reference-grant.js';
 import { updateSortedArray } from '../../shared/util/collections/update-sorted.js';
 import { changedKeys } from '../../shared/util/collections/differences.js';
-import type { ClosedClasses } from './adopted-classes.js';
+import type { ClassProblems } from './adopted-classes.js';
 import { type AnnotationProblem, readFlag } from './annotations/annotation-reader.js';
 import type { KnownNames, ReadingContext } from './annotations/dialect.js';
 import { readFeatures } from './annotations/read-features.js';
@@ -28,7 +28,7 @@ export interface ClaimedIngress extends IngressClaim, ServedIngress {
 
 interface Rows {
   readonly configMaps: ConfigMap;
-  readonly closedClasses: AnnotationProblem;
+  readonly classProblems: AnnotationProblem;
   /** All IngressClasses as one dependency, because a change of the default class affects every Ingress. */
   readonly classes: ClusterSnapshot['IngressClass'];
   /** All ReferenceGrants as one dependency, which only Ingresses that refer to another namespace have. */
@@ -36,7 +36,6 @@ interface Rows {
 }
 
 const ALL = '';
-const NONE_CLOSED: ClosedClasses = new Map();
 
 /**
  * Selects the Ingresses that this controller serves, and reads the annotations of each, independently of the others.
@@ -58,11 +57,11 @@ export class ClaimedIngresses {
   /** Sorted by `namespace/name`. The list is the same object until one of them changes. */
   of(
     { Ingress, IngressClass, ConfigMap, ReferenceGrant }: ClusterSnapshot,
-    closedClasses: ClosedClasses = NONE_CLOSED,
+    classProblems: ClassProblems,
   ): readonly ClaimedIngress[] {
     const byKey = this.#claims.of(Ingress, {
       configMaps: ConfigMap,
-      closedClasses,
+      classProblems,
       classes: new Map([[ALL, IngressClass]]),
       grants: new Map([[ALL, ReferenceGrant]]),
     });
@@ -78,7 +77,7 @@ export class ClaimedIngresses {
     const supportsNginx = appliesNginxAnnotations(claim, settings);
     const features = readFeatures(ingress, supportsNginx, {
       ...this.#contextOf(ingress, supportsNginx, lookup),
-      closedClass: lookup.find('closedClasses', claim.className),
+      classProblem: lookup.find('classProblems', claim.className),
     });
     const defaultCertificate =
       settings.defaultCertificate ??

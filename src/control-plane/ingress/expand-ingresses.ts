@@ -21,7 +21,7 @@ import { GenerationCache, sameItems, StableValues } from '../graph/memory/memo.j
 import type { PlannedEvent } from '../planning/events.js';
 import type { SnippetSupport } from '../snippets/vocabulary.js';
 import { type List, joinLists } from '../../shared/util/collections/list.js';
-import { AdoptedClasses, type ClosedClasses } from './adopted-classes.js';
+import type { ClassProblems } from './adopted-classes.js';
 import type { KnownNames } from './annotations/dialect.js';
 import { annotationPolicies, withForeignRestrictions } from './annotations/unapplied-annotations.js';
 import { withAuthServices } from './auth-services.js';
@@ -84,7 +84,7 @@ interface Tracked {
 interface ClusterState {
   readonly idle: ReadonlySet<string>;
   readonly routedPorts: readonly string[];
-  readonly closed: ClosedClasses;
+  readonly classProblems: ClassProblems;
 }
 
 interface Expansion extends Omit<ExpandedCluster, 'cluster'> {
@@ -93,12 +93,12 @@ interface Expansion extends Omit<ExpandedCluster, 'cluster'> {
   readonly guards: readonly ForeignPolicy[];
 }
 
+const NO_PROBLEMS: ClassProblems = new Map();
 const NO_INGRESSES = { ingresses: [], implied: [], events: [] } as const;
 
 export class IngressExpander {
   readonly #settings: IngressSettings;
   readonly #options: ExpanderOptions;
-  readonly #adopted: AdoptedClasses;
   readonly #claimed: ClaimedIngresses;
   readonly #snippets: HostSnippets<ClaimedIngress>;
   readonly #idleCanaries = new IdleCanaries();
@@ -114,23 +114,21 @@ export class IngressExpander {
   constructor(settings: IngressSettings, options: ExpanderOptions) {
     this.#settings = settings;
     this.#options = options;
-    this.#adopted = new AdoptedClasses(settings);
     this.#claimed = new ClaimedIngresses(settings, options.names);
     this.#snippets = new HostSnippets(options);
   }
 
-  expand(cluster: ClusterSnapshot): ExpandedCluster {
+  expand(cluster: ClusterSnapshot, classProblems = NO_PROBLEMS): ExpandedCluster {
     const { nginxConfigMap, tcpServicesConfigMap, udpServicesConfigMap } = this.#settings;
     const hasConfigMaps = (nginxConfigMap ?? tcpServicesConfigMap ?? udpServicesConfigMap) !== undefined;
     if (cluster.Ingress.size === 0 && !hasConfigMaps) return { cluster, ...NO_INGRESSES };
-    const closed = this.#adopted.closedIn(cluster);
-    const claimed = this.#claimed.of(cluster, closed);
+    const claimed = this.#claimed.of(cluster, classProblems);
     const idle =
       this.#options.ignoresState === true ? [] : this.#idleCanaries.of(claimed, cluster.EndpointSlice);
     const routedPorts = this.#routedPortsOf(claimed, cluster);
     const inputs = [
       claimed,
-      closed,
+      classProblems,
       cluster.BackendTLSPolicy,
       cluster.IngressClass,
       idle.join(),
@@ -140,7 +138,7 @@ export class IngressExpander {
     if (!this.#last || !sameItems(this.#last.inputs, inputs) || !isCurrent(this.#last.tracked, cluster)) {
       this.#last = {
         inputs,
-        ...this.#expand(claimed, { idle: new Set(idle), routedPorts, closed }, cluster),
+        ...this.#expand(claimed, { idle: new Set(idle), routedPorts, classProblems }, cluster),
       };
       this.#namespaces.endGeneration();
       this.#others.endGeneration();
@@ -167,7 +165,7 @@ export class IngressExpander {
 
   #expand(
     claimed: readonly ClaimedIngress[],
-    { idle, routedPorts, closed }: ClusterState,
+    { idle, routedPorts, classProblems }: ClusterState,
     cluster: ClusterSnapshot,
   ): Omit<Expansion, 'inputs'> {
     const settings = this.#settings;
@@ -187,7 +185,7 @@ export class IngressExpander {
     const streamClass = classForStreams(cluster.IngressClass, settings);
     // The ConfigMap of ingress-nginx does not restrict streams, but its Service does.
     const streams =
-      closed.get(streamClass?.className ?? '')?.service === undefined
+      classProblems.get(streamClass?.className ?? '')?.service === undefined
         ? streamServices(settings, { configMaps, services, className: streamClass?.className })
         : { objects: [], events: [] };
     const shared = [

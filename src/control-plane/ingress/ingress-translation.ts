@@ -4,6 +4,7 @@ import { certificateNamesOf } from '../graph/references/certificate-secret.js';
 import { Memo } from '../graph/memory/memo.js';
 import type { PlannedStatuses } from '../planning/plan-policy-statuses.js';
 import type { SnippetSupport } from '../snippets/vocabulary.js';
+import { AdoptedClasses, type CheckHistory, type ClassChecks } from './adopted-classes.js';
 import type { KnownNames } from './annotations/dialect.js';
 import { keyOfDefault, SecretsWithDefault, type DefaultCertificate } from './default-certificate.js';
 import { IngressExpander } from './expand-ingresses.js';
@@ -22,6 +23,7 @@ interface Settings {
 
 /** Wraps a translation that knows only the Gateway API, so that it serves Ingresses too. */
 export class IngressTranslation {
+  readonly #adopted: AdoptedClasses;
   readonly #expander: IngressExpander;
   readonly #ownEvents: OwnEvents;
   readonly #statuses = new IngressStatuses();
@@ -41,6 +43,7 @@ export class IngressTranslation {
         : defaultCertificate
           ? { defaultCertificate: key }
           : { fallbackCertificate: key };
+    this.#adopted = new AdoptedClasses(ingress);
     this.#ownEvents = cachedOwnEvents(libraries);
     this.#expander = new IngressExpander(
       { ...ingress, ...certificates },
@@ -57,19 +60,26 @@ export class IngressTranslation {
 
   translate<I extends { readonly cluster: ClusterSnapshot }, T extends PlannedStatuses>(
     input: I,
+    history: CheckHistory,
     translate: (expanded: I) => T,
-  ): T {
-    const { cluster, ingresses, implied, events: own } = this.#expander.expand(input.cluster);
+  ): T & { readonly classChecks: ClassChecks } {
+    const classChecks = this.#adopted.check(input.cluster, history);
+    const {
+      cluster,
+      ingresses,
+      implied,
+      events: own,
+    } = this.#expander.expand(input.cluster, classChecks.problems);
     const translation = translate({
       ...input,
       cluster: ingresses.length === 0 ? cluster : this.#secrets.addTo(cluster),
     });
-    if (ingresses.length + implied.length + own.length === 0) return translation;
+    if (ingresses.length + implied.length + own.length === 0) return { ...translation, classChecks };
     const served = this.#byKey.get('all', [ingresses], () => new Map(ingresses.map((one) => [one.key, one])));
     const events = this.#events.get('all', [translation.events, served, own], () =>
       ingressEvents([...translation.events, ...own], served, this.#ownEvents),
     );
     const statuses = this.#statuses.of(translation.statuses, served);
-    return { ...translation, statuses, events };
+    return { ...translation, statuses, events, classChecks };
   }
 }

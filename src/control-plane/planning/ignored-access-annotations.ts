@@ -81,8 +81,8 @@ function mistakesOf({ kind, namespace, name }: ObjectRef, cluster: ClusterSnapsh
   const ingress = kind === 'Ingress' ? cluster.Ingress.get(key) : undefined;
   if (ingress) return [...misspelled(ingress, cluster), ...misplaced(ingress, cluster)];
   const object = kind === 'Gateway' || kind.endsWith('Route') ? cluster[kind].get(key) : undefined;
-  const mistakes = accessAnnotationsOf(object).flatMap(({ key: written, field, meant }) => {
-    if (meant === REQUIRED_POLICIES) return unreadRequirement(kind, written, field);
+  const mistakes = accessAnnotationsOf(object).flatMap(({ field, meant }) => {
+    if (meant === REQUIRED_POLICIES) return unreadRequirement(kind, field);
     return {
       field,
       cause: `${field} applies only to an Ingress, ${OPEN}, unless a policy denies them`,
@@ -99,12 +99,10 @@ const MALFORMED_PATHS: Mistake = {
   fix: 'Restore the value that migrate printed, or remove the annotation.',
 };
 
-function unreadRequirement(kind: string, key: string, field: string): readonly Mistake[] {
-  const isRead = kind === 'HTTPRoute' || kind === 'GRPCRoute';
-  if (isRead && key === REQUIRED_POLICIES) return [];
-  const fix = isRead
-    ? `Rename the annotation to ${REQUIRED_POLICIES}.`
-    : 'Move the annotation to an HTTPRoute, GRPCRoute or Ingress.';
+/** An HTTPRoute or GRPCRoute reads the annotation, and fails closed if it is misspelled. */
+function unreadRequirement(kind: string, field: string): readonly Mistake[] {
+  if (kind === 'HTTPRoute' || kind === 'GRPCRoute') return [];
+  const fix = 'Move the annotation to an HTTPRoute, GRPCRoute or Ingress.';
   return [{ field, cause: `${field} has no effect, so traffic is served while the policy is missing`, fix }];
 }
 

@@ -129,10 +129,10 @@ export function routeEvents(resolved: ResolvedRoute): readonly PlannedEvent[] {
     conditions.filter(({ reason }) => reason === 'PolicyNotApplied'),
   );
   events.push(...closed.map((condition) => warningOf(route.ref, condition)));
-  for (const { accepted, conditions } of parents) {
+  for (const { conditions } of parents) {
     const [condition] = conditions;
     const isWildcard = condition?.reason === 'NotAllowedByListeners' && refusals.length > 0;
-    if (!accepted && condition && !isWildcard && !OWN_EVENT.has(condition.reason)) {
+    if (condition?.status === 'False' && !isWildcard && !OWN_EVENT.has(condition.reason)) {
       events.push(warning(route.ref, 'Rejected', condition));
     }
   }

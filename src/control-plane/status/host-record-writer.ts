@@ -208,7 +208,7 @@ export class HostRecordWriter {
       if (text.length > MAX_RECORD_BYTES - LINE_BYTES)
         logger.warn(
           { configMap: objectKey(location) },
-          'the record of hostnames is full; age decides about further hostnames',
+          'the record of hostnames is full; age decides about further hostnames, and a restore may not wait for further policies',
         );
       return true;
     } catch (error) {

@@ -48,6 +48,7 @@ import { CertificateWriter } from './certificate-writer.js';
 import { DefaultServers } from './default-certificate.js';
 import { GatewayFeatureTable } from './gateway-features.js';
 import { HttpsOnlyHosts } from './https-only-hosts.js';
+import { InstallationRecord } from './installation-record.js';
 import { CacheWarnings } from './cache-warnings.js';
 import { OrderConditions, orderEvents } from './order-reports.js';
 import { ListenerWriter } from './listeners.js';
@@ -85,6 +86,8 @@ export interface TranslationInput {
   readonly publishedPorts?: PublishedPorts;
   /** The text of the record of hostnames. Absent where none is kept: age then decides. */
   readonly hostRecord?: string;
+  /** What the previous pass has reported as passed. The record may not have it yet. */
+  readonly passedChecks?: readonly string[];
   /** If present, translation compiles no filter itself, and lists the missing ones in `uncompiled`. */
   readonly compilations?: FilterCompilations;
   /** Kinds whose CRD is there. */
@@ -101,10 +104,28 @@ export function createTranslator(settings: TranslationSettings, libraries: Libra
   const ingresses = new IngressTranslation(settings, libraries);
   const leaving = new LeavingObjects();
   const selected = new SelectedTargets(settings.controllerName);
-  return (input) =>
-    ingresses.translate({ ...input, cluster: selected.addTo(leaving.mark(input.cluster)) }, (expanded) =>
-      state.translate(expanded),
+  const plans = new Memo<() => string>((_, plan) => plan);
+  let stored = new InstallationRecord('');
+  return (input) => {
+    const { hostRecord, passedChecks = [] } = input;
+    const cluster = selected.addTo(leaving.mark(input.cluster));
+    if (stored.text !== (hostRecord ?? '')) stored = new InstallationRecord(hostRecord ?? '', stored);
+    const record = stored;
+    const { planHostnames, ...translation } = ingresses.translate(
+      { ...input, cluster, hostRecord: record.hostnames },
+      { record, passedChecks },
+      (expanded) => state.translate(expanded),
     );
+    if (hostRecord === undefined) return translation;
+    const { passed } = translation.classChecks;
+    const inputs = [planHostnames, record, passed, cluster.TricksterTrafficPolicy];
+    const planHostRecord = plans.get(
+      'all',
+      inputs,
+      () => () => record.plan(planHostnames(), passed, cluster),
+    );
+    return { ...translation, planHostRecord };
+  };
 }
 
 /** One pass without a memory. */
@@ -129,7 +150,7 @@ interface Written {
   readonly requests: List<UpstreamRequest>;
   readonly infrastructure: readonly PlannedService[];
   readonly obsoleteServices: Translation['obsoleteServices'];
-  readonly planHostRecord: () => string;
+  readonly planHostnames: () => string;
 }
 
 class TranslatorState {
@@ -172,7 +193,7 @@ class TranslatorState {
     this.#routes = new RouteWriter(libraries, settings);
   }
 
-  translate(input: TranslationInput): Translation {
+  translate(input: TranslationInput): Omit<Translation, 'classChecks'> & Pick<Written, 'planHostnames'> {
     const graph = this.#graph.build(input);
     const { Secret: secrets } = input.cluster;
     const addressHeader = nginxAddressHeader(input.cluster, this.#settings.ingress);
@@ -209,7 +230,7 @@ class TranslatorState {
       infrastructure,
       obsoleteServices,
       ...(input.compilations && { uncompiled: uncompiledOf(graph) }),
-      ...(input.hostRecord !== undefined && { planHostRecord: written.planHostRecord }),
+      planHostnames: written.planHostnames,
     };
   }
 
@@ -272,7 +293,7 @@ class TranslatorState {
       requests: withElements(routes.requests, listeners.requests),
       infrastructure: this.#infrastructure.plan(graph),
       obsoleteServices: obsolete.services,
-      planHostRecord: () => this.#hostRecord.plan(graph, cluster),
+      planHostnames: () => this.#hostRecord.plan(graph, cluster),
     };
   }
 

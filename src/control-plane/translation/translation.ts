@@ -1,5 +1,6 @@
 import type { FilterProgram } from '../../shared/ir/filter-program.js';
 import type { ObjectRef } from '../apis/object-ref.js';
+import type { ClassChecks } from '../ingress/adopted-classes.js';
 import type { PlannedEvent } from '../planning/events.js';
 import type { ObsoleteService, PlannedService, StatusPlan } from '../planning/status-plan.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
@@ -13,6 +14,7 @@ export interface Translation {
   /** Of Gateways that are served and have `spec.infrastructure`; sorted by namespace and name. */
   readonly infrastructure: readonly PlannedService[];
   readonly obsoleteServices: readonly ObsoleteService[];
+  readonly classChecks: ClassChecks;
   /** The filters that are missing from the input's compilations. Their rules fail closed in this configuration. */
   readonly uncompiled?: readonly { readonly filter: ObjectRef; readonly program: FilterProgram }[];
   /** Computes the next record of hostnames, if the input has one. The same function while the graph is the same. */

@@ -61,7 +61,7 @@ export const ingressSection = section(
     allow_public_address: value(readFlag, {
       default: false,
       meaning:
-        "Serves the classes of `controllers` even if [their former controller's Services are private](../migrate/ingress-nginx.md#classes-that-are-not-served), and the gateway's is not.",
+        "Serves the classes of `controllers` even if the gateway's Service is [more public than those of their former controller](../migrate/ingress-nginx.md#classes-that-are-not-served).",
     }),
     nginx_annotations: value(readFlag, {
       default: false,

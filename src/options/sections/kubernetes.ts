@@ -75,6 +75,7 @@ export interface KubernetesOptions {
   readonly zone?: string;
   readonly resyncMs: number;
   readonly debounceMs: number;
+  readonly settleMs: number;
   readonly maxNamespacePatternSize: number;
   readonly isReadOnly: boolean;
   readonly leaderElection: LeaderElectionOptions;
@@ -212,6 +213,11 @@ export const kubernetesSection = section(
       meaning:
         'Changes within this window are reconciled together. For files, it is at least `10ms`, so that writes can finish.',
     }),
+    settle_time: value(readWait, {
+      default: '2s',
+      meaning:
+        'A new route, and the deletion of an access policy, wait until no route or policy of the namespace has been created or deleted for this long, and at most 30 s or this time. `0s` applies both at once.',
+    }),
     read_only: value(readFlag, {
       default: false,
       meaning: 'Writes no statuses, Events or Leases, and ignores `published_service`.',
@@ -244,6 +250,7 @@ export const kubernetesSection = section(
     ...(given.zone !== undefined && { zone: given.zone }),
     resyncMs: given.resync_interval,
     debounceMs: given.debounce_window,
+    settleMs: given.settle_time,
     maxNamespacePatternSize: given.max_namespace_pattern_size,
     isReadOnly: given.read_only,
     leaderElection: given.leader_election,

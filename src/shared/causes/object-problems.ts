@@ -185,6 +185,12 @@ export const PROBLEMS = {
   ManifestRejected: rejected('Correct the manifest.'),
   InvalidManifest: closed('Correct the manifest of the policy.'),
   RouteDeleted: closed(API_SERVER),
+  RoutePending: closed(
+    'No action is needed. To serve new routes at once, set kubernetes.settle_time: 0s in the configuration file.',
+  ),
+  PolicyNotRestored: closed(
+    'Apply the policy. If it is no longer wanted, delete its line in the ConfigMap trickster-gateway-hostnames.',
+  ),
   UnsupportedExtension: closed('Replace the filter with a TricksterFilter or a policy, or remove it.'),
   ForeignPolicyIgnored: ignored(FOREIGN),
   WildcardOwned: closed(

@@ -6,7 +6,7 @@
 import { loadClientOf } from '../../app/environment/client-library.js';
 import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
 import { isNamedLikeNginx, isNginxConfigMap } from '../../control-plane/apis/ingress/former-controller.js';
-import { lacksConfigMap, restrictionOfClass } from '../../control-plane/ingress/adopted-classes.js';
+import { lacksConfigMap, restrictionOfClass } from '../../control-plane/ingress/former-installation.js';
 import type { IngressSettings } from '../../control-plane/ingress/settings.js';
 import { loadOptions, parseOptions } from '../../options/parse-options.js';
 import type { Options } from '../../options/schema.js';

@@ -40,3 +40,10 @@ spec:
   hostnames: [absent.test]
   rules:
     - backendRefs: [{name: web, port: 80}]
+---
+kind: HTTPRoute
+metadata: {name: misspelled, namespace: shop, annotations: {trickstercache.io/required-policy: admin}}
+spec:
+  parentRefs: [{name: edge, sectionName: public}]
+  hostnames: [misspelled.test]
+  rules: [{backendRefs: [{name: web, port: 80}]}]

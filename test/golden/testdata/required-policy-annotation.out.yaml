@@ -14,6 +14,7 @@ configuration:
             virtualHosts:
               - tcp/[::]:80|*|absent.test
               - tcp/[::]:80|*|empty.test
+              - tcp/[::]:80|*|misspelled.test
               - tcp/[::]:80|*|partly.test
     - key: tcp/[::]:81
       address: "::"
@@ -36,6 +37,10 @@ configuration:
       hostname: empty.test
       routes:
         - HTTPRoute/shop/empty@Gateway/shop/edge
+    - key: tcp/[::]:80|*|misspelled.test
+      hostname: misspelled.test
+      routes:
+        - HTTPRoute/shop/misspelled@Gateway/shop/edge
     - key: tcp/[::]:80|*|partly.test
       hostname: partly.test
       routes:
@@ -79,6 +84,25 @@ configuration:
           refusal:
             status: 500
             reason: 'metadata.annotations["trickstercache.org/required-policies"]: names no policy: list one, or remove the annotation'
+    - key: HTTPRoute/shop/misspelled@Gateway/shop/edge
+      kind: HTTPRoute
+      namespace: shop
+      name: misspelled
+      createdAt: 0
+      rules:
+        - index: 0
+          matches:
+            - path:
+                type: prefix
+                value: ""
+              headers: []
+              queryParams: []
+          filters: []
+          backends: []
+          timeouts: {}
+          refusal:
+            status: 500
+            reason: 'metadata.annotations["trickstercache.io/required-policy"]: is not an annotation that the gateway knows: rename it to trickstercache.org/required-policies'
     - key: HTTPRoute/shop/partly@Gateway/shop/edge
       kind: HTTPRoute
       namespace: shop
@@ -161,7 +185,7 @@ statuses:
     listeners:
       - name: public
         supportedKinds: GRPCRoute, HTTPRoute
-        attachedRoutes: 3
+        attachedRoutes: 4
         conditions:
           - "Accepted True Accepted: The listener is accepted"
           - "Conflicted False NoConflicts: The listener has no conflicts"
@@ -198,6 +222,20 @@ statuses:
         conditions:
           - "Accepted True Accepted: The route is accepted"
           - 'ResolvedRefs False RequiredPolicyMissing: metadata.annotations["trickstercache.org/required-policies"]: names no policy: list one, or remove the annotation'
+  - object: HTTPRoute shop/misspelled
+    generation: 1
+    shape: route
+    parents:
+      - parentRef:
+          group: gateway.networking.k8s.io
+          kind: Gateway
+          namespace: shop
+          name: edge
+          sectionName: public
+        controllerName: trickstercache.org/gateway-controller
+        conditions:
+          - "Accepted True Accepted: The route is accepted"
+          - 'ResolvedRefs False RequiredPolicyMissing: metadata.annotations["trickstercache.io/required-policy"]: is not an annotation that the gateway knows: rename it to trickstercache.org/required-policies'
   - object: HTTPRoute shop/partly
     generation: 1
     shape: route
@@ -233,5 +271,7 @@ events:
   - "Normal GatewayClass /edge Accepted: The GatewayClass is accepted by this controller"
   - "Warning HTTPRoute shop/empty NoEndpoints: Service shop/web has no ready endpoint for port 80; its share of requests gets 503"
   - 'Warning HTTPRoute shop/empty Rejected: metadata.annotations["trickstercache.org/required-policies"]: names no policy: list one, or remove the annotation'
+  - "Warning HTTPRoute shop/misspelled NoEndpoints: Service shop/web has no ready endpoint for port 80; its share of requests gets 503"
+  - 'Warning HTTPRoute shop/misspelled Rejected: metadata.annotations["trickstercache.io/required-policy"]: is not an annotation that the gateway knows: rename it to trickstercache.org/required-policies'
   - "Warning HTTPRoute shop/partly NoEndpoints: Service shop/web has no ready endpoint for port 80; its share of requests gets 503"
   - 'Warning HTTPRoute shop/partly Rejected: metadata.annotations["trickstercache.org/required-policies"]: TricksterTrafficPolicy shop/admin does not apply here; correct its targetRefs or targetSelectors'

@@ -7,9 +7,8 @@ import { selfSigned } from '../../support/certificates.js';
 import { pathOf } from '../../support/simulation/api-paths.js';
 import type { MemoryCluster } from '../../support/simulation/memory-cluster.js';
 import { accessOf, servedRoutes } from '../../support/simulation/model.js';
-import type { Replica } from '../../support/simulation/replica.js';
+import { announce, asDeploymentPod, OLDER_POD, probe, SIBLING_POD } from '../../support/simulation/pods.js';
 import { scenario } from '../../support/simulation/scenario.js';
-import type { Simulation } from '../../support/simulation/simulation.js';
 import type { TeamGateway, TeamRoute } from '../../support/simulation/teams.js';
 
 const [SHOP, BLOG, DATA] = ['shop-1', 'blog-1', 'data-1'];
@@ -29,29 +28,8 @@ async function sourcesCondition(api: MemoryCluster, { namespace, name }: TeamGat
   return conditions.find((one) => textAt(one, 'type') === 'SourcesCurrent');
 }
 
-/** The endpoints of the published Service. */
-function announce({ teams, release }: Simulation, pods: readonly string[]): Promise<void> {
-  return teams.apply('EndpointSlice', teams.system, release.name, {
-    metadata: { labels: { 'kubernetes.io/service-name': release.name } },
-    addressType: 'IPv4',
-    endpoints: pods.map((name) => ({ addresses: ['198.51.100.1'], targetRef: { name } })),
-  });
-}
-
-/** Two probes, because the first starts the lookup of the other replicas. */
-async function probe(simulation: Simulation, { readiness }: Replica): Promise<string> {
-  const first = readiness.state;
-  await simulation.pass(1_000);
-  return first === 'ready' ? first : readiness.state;
-}
-
 describe('a replica whose view of the cluster is incomplete', () => {
-  const podName = process.env['POD_NAME'];
-  before(() => (process.env['POD_NAME'] = 'gateway-7d9f8b6c5d-x2k4p'));
-  after(() => {
-    if (podName === undefined) delete process.env['POD_NAME'];
-    else process.env['POD_NAME'] = podName;
-  });
+  asDeploymentPod();
 
   for (const [status, reason] of [
     [429, 'Stale'],
@@ -203,7 +181,7 @@ describe('a replica whose view of the cluster is incomplete', () => {
   it(
     'treats a deleted namespace as empty, also during a rollout',
     scenario(true, async ({ api, simulation, gateway, open }) => {
-      await announce(simulation, ['gateway-5c6b7d8f9g-b2c4d']);
+      await announce(simulation, [OLDER_POD]);
       await simulation.deleteNamespace(BLOG);
       const replica = simulation.restart(simulation.slots[0], 'graceful');
       await simulation.pass(5_000);
@@ -217,7 +195,7 @@ describe('a replica whose view of the cluster is incomplete', () => {
     scenario(true, async ({ api, simulation, open }) => {
       const { teams, release } = simulation;
       const route = await teams.addRoute(BLOG, await teams.addGateway(BLOG, release, true), 'guarded');
-      await announce(simulation, ['gateway-5c6b7d8f9g-b2c4d']);
+      await announce(simulation, [OLDER_POD]);
       await simulation.pass(5_000);
       const status = await statusOf(api, 'HTTPRoute', route);
       simulation.inject(simulation.slots, { ...FORBIDDEN, plural: POLICIES, namespace: BLOG });
@@ -228,7 +206,7 @@ describe('a replica whose view of the cluster is incomplete', () => {
         `TricksterTrafficPolicy in namespace ${BLOG}: unreadable`,
       );
       expect([replica.isLeading, await statusOf(api, 'HTTPRoute', route)]).to.deep.equal([true, status]);
-      await announce(simulation, ['gateway-7d9f8b6c5d-b2c4d']);
+      await announce(simulation, [SIBLING_POD]);
       expect(await probe(simulation, replica)).to.equal('ready');
     }),
   );
@@ -256,11 +234,11 @@ describe('a replica whose view of the cluster is incomplete', () => {
       });
       await simulation.pass(5_000);
       await teams.delete('Secret', { namespace: BLOG, name: 'tls' });
-      await announce(simulation, ['gateway-5c6b7d8f9g-b2c4d']);
+      await announce(simulation, [OLDER_POD]);
       const replica = simulation.start(simulation.slots[1]);
       await simulation.pass(5_000);
       expect(await probe(simulation, replica)).to.contain(`Secret ${BLOG}/tls does not exist`);
-      await announce(simulation, ['gateway-7d9f8b6c5d-b2c4d']);
+      await announce(simulation, [SIBLING_POD]);
       expect(await probe(simulation, replica)).to.equal('ready');
     }),
   );

@@ -92,7 +92,7 @@ describe('operations on a cluster', () => {
         await teams.addPolicy(guarded);
         await simulation.pass(1_000);
         await teams.deletePolicy(guarded);
-        await simulation.pass(2_000);
+        await simulation.pass(4_000);
         expect([accessOf(replica.served, guarded), ...replica.problems]).to.deep.equal(['open']);
       }),
     );

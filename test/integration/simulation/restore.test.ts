@@ -12,6 +12,7 @@ import type { TeamGateway, TeamRoute } from '../../support/simulation/teams.js';
 const FIRST_SEED = Number(process.env['STRESS_SEED'] ?? 1);
 const SEQUENCES = Number(process.env['STRESS_SEQUENCES'] ?? 4);
 const [SHOP, BLOG, DATA] = ['shop-1', 'blog-1', 'data-1'];
+const POLICY = 'TricksterTrafficPolicy';
 const RECORD = 'trickster-gateway-hostnames';
 const RECORD_PATH = pathOf('ConfigMap', 'system-1', RECORD);
 
@@ -64,7 +65,7 @@ async function populate({ simulation, gateway }: Stage): Promise<Site> {
 async function backUpAndLose({ api, replica }: Stage): Promise<Saved[]> {
   await replica.stop('graceful');
   const backup: Saved[] = [];
-  for (const kind of ['ConfigMap', 'Service', 'AddressPool', 'GatewayClass', 'Gateway', 'HTTPRoute'])
+  for (const kind of ['ConfigMap', 'Service', 'AddressPool', 'GatewayClass', 'Gateway', 'HTTPRoute', POLICY])
     for (const item of (await api.list(pathOf(kind), {})).items) {
       const [name = '', namespace = ''] = ['name', 'namespace'].map((field) =>
         textAt(item, 'metadata', field),
@@ -117,6 +118,56 @@ describe('a restore from a backup', () => {
     }),
   );
 
+  it(
+    'keeps a route closed until its policy is back, also after the hour and a restart',
+    scenario(false, async (stage) => {
+      const { api, simulation, open, guarded } = stage;
+      const backup = await backUpAndLose(stage);
+      for (const object of backup.filter(({ kind }) => kind !== POLICY)) await restore(api, object);
+      const [slot] = simulation.slots;
+      const states = () => [open, guarded].map((route) => accessOf(slot.process!.served, route));
+      for (const ms of [5_000, 3_700_000, 5_000]) {
+        simulation.restart(slot, 'graceful');
+        await simulation.pass(ms);
+        expect(states()).to.deep.equal(['open', 'closed']);
+      }
+      expect(JSON.stringify(await api.get(RECORD_PATH))).not.to.contain('restored');
+      const route = JSON.stringify(await api.get(pathOf('HTTPRoute', SHOP, guarded.name)));
+      expect(route).to.contain(`TricksterTrafficPolicy ${SHOP}/${guarded.name} is missing since`);
+      await restore(
+        api,
+        backup.find(({ kind }) => kind === POLICY)!,
+      );
+      await simulation.pass(100);
+      expect(states()).to.deep.equal(['open', 'guarded']);
+      await simulation.settle(5_000);
+    }),
+  );
+
+  it(
+    'opens a route whose policy is deleted on purpose while others are still missing',
+    scenario(false, async (stage) => {
+      const { api, simulation, gateway, guarded } = stage;
+      const missing = await simulation.teams.addRoute(BLOG, gateway, 'guarded');
+      await simulation.pass(5_000);
+      for (const object of await backUpAndLose(stage))
+        if (object.kind !== POLICY || object.metadata.name === guarded.name) await restore(api, object);
+      const replica = simulation.start(simulation.slots[0]);
+      const states = () => [guarded, missing].map((route) => accessOf(replica.served, route));
+      await simulation.pass(5_000);
+      await simulation.teams.deletePolicy(guarded);
+      await simulation.pass(5_000);
+      expect(states()).to.deep.equal(['open', 'closed']);
+      const data = valueAt(await api.get(RECORD_PATH), 'data') as Record<string, string>;
+      const edited = Object.entries(data).map(
+        ([key, text]) => [key, text.replace(/^awaited .*\n/m, '')] as const,
+      );
+      await api.patch(RECORD_PATH, { type: 'merge', body: { data: Object.fromEntries(edited) } });
+      await simulation.pass(5_000);
+      expect(states()).to.deep.equal(['open', 'open']);
+    }),
+  );
+
   for (let seed = FIRST_SEED; seed < FIRST_SEED + SEQUENCES; seed++)
     it(
       `keeps the owners of hostnames, pool addresses and load balancers in any order (seed ${seed})${seed > FIRST_SEED ? ' [extended]' : ''}`,
@@ -138,7 +189,10 @@ describe('a restore from a backup', () => {
           // The model fails if the Service of a Gateway is deleted.
           await simulation.pass(dice.pick(1, 100, 2_000, 5_000));
           if (Date.now() > recordedMs + 1_000)
-            for (const { served } of replicas()) expect(accessOf(served, rival)).to.equal('closed');
+            for (const { served } of replicas()) {
+              expect(accessOf(served, rival)).to.equal('closed');
+              expect(accessOf(served, stage.guarded)).not.to.equal('open');
+            }
         }
         await simulation.pass(30_000);
         for (const replica of replicas()) expect(ownersOf(replica)).to.deep.equal(before);

@@ -150,7 +150,7 @@ class Replica {
 
 function configuration(mgmt: object, kubernetes: object): string {
   return stringify({
-    kubernetes: { defaults: { addressing: 'pool' }, ...kubernetes },
+    kubernetes: { defaults: { addressing: 'pool' }, settle_time: '0s', ...kubernetes },
     mgmt,
     metrics: { listen_address: '127.0.0.1', listen_port: 0 },
     logging: { log_level: 'error' },

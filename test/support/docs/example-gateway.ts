@@ -68,7 +68,11 @@ export class ExampleGateway {
   #overrides(): object {
     const { http, https, metrics, mgmt, origin } = this.ports;
     return {
-      kubernetes: { defaults: { addressing: 'pool' }, ingress: { http_port: http, https_port: https } },
+      kubernetes: {
+        defaults: { addressing: 'pool' },
+        ingress: { http_port: http, https_port: https },
+        settle_time: '0s',
+      },
       mgmt: { listen_address: '127.0.0.1', listen_port: mgmt },
       metrics: { listen_address: '127.0.0.1', listen_port: metrics },
       logging: { log_level: 'silent' },

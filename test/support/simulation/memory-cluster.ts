@@ -253,3 +253,7 @@ function discover(path: string, installed: readonly Resource[], terminating: Rea
   if (!ofGroup) throw refusal(path, 404, { reason: 'NotFound' });
   return { versions: [{ groupVersion: ofGroup.apiVersion }] };
 }
+
+export async function eventsIn(api: MemoryCluster): Promise<readonly unknown[]> {
+  return (await api.list('/api/v1/events', {})).items;
+}

@@ -31,7 +31,7 @@ function statements(): readonly string[] {
   return [
     quote(CONFORMANCE, /Gateway API v[\d.]+/),
     `${quote(read('docs/reference/cache-tests.md'), /^\| That policy \| (\d+ of \d+)/m)} required tests`,
-    `among 5,000 | Serves after ${quote(newRoute, /p50 (\d+ ms)/)} (p99: ${quote(newRoute, /p99 (\d+ ms)/)})`,
+    `among 5,000 | Serves after ${quote(newRoute, /p50 (\d+ ms)/)} (p99: ${quote(newRoute, /p99 (\d+ ms)/)}), plus a wait of ${quote(PERFORMANCE, /its default \[adds (\d+ s)/)} for its policies`,
     `24-hour dashboard | Prometheus reads ${quote(PERFORMANCE, /^\| 24 h, .* \| ([\d.]+%) \|$/m)}`,
     `mixed traffic | ${withPeers(mixed, /^\| CPU time per request.*/m)}`,
     `Memory on that traffic | ${withPeers(mixed, /^\| Memory.*/m)}`,

@@ -116,15 +116,15 @@ function reportRepeated(
 }
 
 function projectMap(node: SchemaNode, project: Projection): Projection {
-  const { keepKeys = [''], keepTextKeys = [] } = node;
-  const ofText = [...keepKeys, ...keepTextKeys];
+  const { keepKeys = [''], keepsText } = node;
   return (value, path, problems) => {
     if (!isRecord(value)) return value;
     const kept = Object.entries(value).filter(
       ([key, item]) =>
         item !== null &&
         item !== undefined &&
-        (typeof item === 'string' ? ofText : keepKeys).some((prefix) => key.startsWith(prefix)),
+        (keepKeys.some((prefix) => key.startsWith(prefix)) ||
+          (typeof item === 'string' && keepsText?.(key) === true)),
     );
     // Not an assignment per key: the key may be `__proto__`.
     return Object.fromEntries(

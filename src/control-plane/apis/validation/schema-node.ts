@@ -24,7 +24,7 @@ export interface SchemaNode extends TSchema {
   readonly requiredSince?: 'v1';
   readonly open?: boolean;
   readonly keepKeys?: readonly string[];
-  readonly keepTextKeys?: readonly string[];
+  readonly keepsText?: (key: string) => boolean;
   readonly former?: boolean;
   readonly 'x-kubernetes-list-type'?: string;
   readonly 'x-kubernetes-list-map-keys'?: readonly string[];

@@ -48,12 +48,18 @@ export function loadBalancerSettingsOf({ metadata: { annotations = {} }, spec }:
   ];
 }
 
-/**
- * Whether the manifest of a Service keeps the internet out. An assigned private address may be behind NAT, and the pods of a
- * ClusterIP Service may be on the host network or behind a tunnel, so neither counts.
- */
-export function isVisiblyPrivate({ metadata: { annotations = {} }, spec }: Service): boolean {
-  if (spec.type !== 'LoadBalancer') return false;
+/** Who can reach a Service, from the fewest clients to the most. `LoadBalancer` is one that is not private. */
+export const EXPOSURES = ['private', 'ClusterIP', 'NodePort', 'LoadBalancer'] as const;
+
+/** The index in {@link EXPOSURES}. */
+export function exposureOf(service: Service): number {
+  const { type } = service.spec;
+  if (type === 'LoadBalancer') return EXPOSURES.indexOf(isPrivateLoadBalancer(service) ? 'private' : type);
+  return EXPOSURES.indexOf(type === 'NodePort' ? type : 'ClusterIP');
+}
+
+/** An assigned private address may be behind NAT, so only the manifest counts. */
+function isPrivateLoadBalancer({ metadata: { annotations = {} }, spec }: Service): boolean {
   const ranges = spec.loadBalancerSourceRanges ?? annotations[SOURCE_RANGES]?.split(',') ?? [];
   return (
     isPrivate(reachesOf(annotations, spec)) ||

@@ -39,17 +39,28 @@ export function checkTricksterTrafficPolicy(
   const faultyDetections = findFaultyDetections(written.spec, libraries);
   const policy = withoutFaultyDetections(written, faultyDetections);
   const targets = policyTargetsOf(policy, TRAFFIC_POLICY_TARGETS);
-  const unread = describeUnreadable(policy) ?? describePruned(policy);
   return {
     targets,
     faultyDetections,
-    fault: unread ?? findFault(policy, targets) ?? findBadPattern(policy, libraries),
-    restricts: unread !== undefined || enforcesAccess(policy.spec),
+    fault: describeUnknown(policy) ?? findFault(policy, targets) ?? findBadPattern(policy, libraries),
+    restricts: restrictsAccess(policy),
     checksAddress: mayCheckAddress(policy),
     httpOnlyFields: ACCESS_CONTROL_FIELDS.filter(
       (field) => Object.hasOwn(policy.spec, field) && !ADDRESS_FIELDS.includes(field),
     ),
   };
+}
+
+/** Whether the policy is an access policy: it enforces an access control, or its unknown part may. */
+export function restrictsAccess(policy: TricksterTrafficPolicy): boolean {
+  return describeUnknown(policy) !== undefined || enforcesAccess(policy.spec);
+}
+
+function describeUnknown(policy: KubernetesObject): Message | undefined {
+  if (policy.isAwaited !== true) return describeUnreadable(policy) ?? describePruned(policy);
+  return detailed('The policy is missing since the cluster was restored, so its targets stay closed', {
+    id: 'PolicyNotRestored',
+  });
 }
 
 /** A control in detect mode refuses nobody, so its faults must not either. */
@@ -61,17 +72,18 @@ function enforcesAccess(spec: TricksterTrafficPolicy['spec']): boolean {
 }
 
 /** What could not be read may be an address list, unless it is part of another known field. */
-function mayCheckAddress(policy: TricksterTrafficPolicy): boolean {
+export function mayCheckAddress(policy: TricksterTrafficPolicy): boolean {
   const {
     spec,
     invalidField,
+    isAwaited = false,
     failsOnlyHttp = false,
     prunedFields = [],
   }: KubernetesObject & TricksterTrafficPolicy = policy;
   const known = TricksterTrafficPolicySchema.properties.spec.properties;
   const unread = [...unknownFields(policy), ...prunedFields].map((path) => path.split(/[.[]/)[1] ?? '');
   return (
-    (invalidField !== undefined && !failsOnlyHttp) ||
+    ((invalidField !== undefined || isAwaited) && !failsOnlyHttp) ||
     unread.some((field) => ADDRESS_FIELDS.includes(field) || !Object.hasOwn(known, field)) ||
     checksAddress(spec)
   );

@@ -48,3 +48,14 @@ export const routeConditions = {
     problem: Message,
   ): Condition => reporting('PartiallyInvalid', 'True', reason, prefixed('Dropped', problem, ' ')),
 } as const;
+
+/** A new route waits for its policies. Only the running gateway knows that a route is new. */
+export const ROUTE_PENDING: Condition = reporting(
+  'Accepted',
+  'Unknown',
+  'Pending',
+  detailed(
+    'The route is new, and its policies may still arrive. It is served once no route or policy of its namespace has been created or deleted for kubernetes.settle_time',
+    { id: 'RoutePending' },
+  ),
+);

@@ -5,7 +5,7 @@ import type { ParentRef } from '../../apis/gateway/references.js';
 import { GATEWAY_GROUP } from '../../apis/groups.js';
 import type { Condition } from '../../apis/meta.js';
 import type { ParentReference } from '../../apis/object-ref.js';
-import { routeConditions } from '../conditions/route.js';
+import { ROUTE_PENDING, routeConditions } from '../conditions/route.js';
 import type { Scope } from '../context.js';
 import { hostnameChain, intersectHostnames, normalizeHostname } from '../references/hostname.js';
 import { selects } from '../references/label-selector.js';
@@ -18,7 +18,7 @@ export interface ParentNode {
   readonly ref: ParentReference;
   /** Where the route attaches; empty when it is refused. */
   readonly attached: readonly AttachedListener[];
-  /** Why Accepted is False. */
+  /** Why Accepted is not True. */
   readonly refused?: Condition;
   /** The class of the Gateway allows TricksterFilters. */
   readonly allowsFilters?: true;
@@ -41,6 +41,7 @@ interface AttachingRoute {
   readonly firstDefault: number;
   /** As written; undefined for kinds without hostnames. */
   readonly hostnames?: readonly string[] | undefined;
+  readonly isPending?: boolean | undefined;
 }
 
 /**
@@ -57,13 +58,16 @@ export function attachRoute(route: AttachingRoute, scope: Scope): readonly Paren
     const found = parent.refused ?? attach(parentRef, route, parent.listeners, scope);
     if ('type' in found)
       (index < route.firstDefault ? parents : refusingDefaults).push({ ref, attached: [], refused: found });
+    else if (route.isPending === true) parents.push({ ref, attached: [], refused: ROUTE_PENDING });
     else {
       const gateway = scope.lookup.find('gateways', found[0]?.listener.gateway ?? '');
       parents.push({ ref, attached: found, ...(gateway?.parameters.filters && { allowsFilters: true }) });
     }
   }
   // A default Gateway may be for other teams, so its refusal matters only if no parent accepts the route.
-  return toExactLength(parents.some(({ refused }) => !refused) ? parents : [...parents, ...refusingDefaults]);
+  return toExactLength(
+    parents.some(({ refused }) => refused?.status !== 'False') ? parents : [...parents, ...refusingDefaults],
+  );
 }
 
 /** The parentRef as its status entry repeats it: the helper of the conformance suite compares every field. */

@@ -8,10 +8,15 @@ import type { GrpcRoute } from '../../apis/gateway/grpc-route.js';
 import type { HttpRoute } from '../../apis/gateway/http-route.js';
 import type { TcpRoute, TlsRoute, UdpRoute } from '../../apis/gateway/stream-route.js';
 import { SOLVER_NAMESPACES, type WithWildcardKinds } from '../../apis/ingress/implied-names.js';
+import type { KubernetesObject } from '../../apis/meta.js';
 import { objectRefOf } from '../../apis/object-ref.js';
-import { requiredPoliciesOf } from '../../apis/ingress/required-policies-annotation.js';
+import {
+  requiredPoliciesOf,
+  resemblesRequiredPolicies,
+} from '../../apis/ingress/required-policies-annotation.js';
 import { createdAtOf } from '../conflicts/precedence.js';
 import type { GraphContext, GraphLookup, Rows, Scope } from '../context.js';
+import { ignoredPoliciesOf } from '../policies/foreign/foreign-targets.js';
 import { Dependents } from '../memory/dependents.js';
 import { type Recorded, renew, type Tables } from '../memory/lookup.js';
 import { attachRoute, type ParentNode } from './attachment.js';
@@ -154,8 +159,8 @@ function foreignParentRouteOf<R extends AnyRoute>(
     : undefined;
 }
 
-function toAttaching(kind: RouteKind, route: AnyRoute, lookup: GraphLookup) {
-  const { metadata, spec } = route;
+function toAttaching(kind: RouteKind, route: AnyRoute & KubernetesObject, lookup: GraphLookup) {
+  const { metadata, spec, isPending } = route;
   // Only a route that looks them up is resolved again when the default Gateways change.
   const defaults = usesDefaultGateways(spec) ? lookup.find('defaultGateways', 'All') : undefined;
   return {
@@ -164,6 +169,7 @@ function toAttaching(kind: RouteKind, route: AnyRoute, lookup: GraphLookup) {
     parentRefs: parentRefsOf(route, defaults ?? []),
     firstDefault: spec.parentRefs?.length ?? 0,
     hostnames: 'hostnames' in spec ? spec.hostnames : undefined,
+    isPending,
   };
 }
 
@@ -171,7 +177,6 @@ function describe(kind: RouteKind, route: AnyRoute & WithWildcardKinds) {
   const { namespace, name, generation = 0, annotations } = route.metadata;
   const [wildcardKind] = Object.values(route.wildcardKinds ?? {});
   const solverNamespaces = annotations?.[SOLVER_NAMESPACES]?.split(/[\s,]+/);
-  const requiredPolicies = requiredPoliciesOf(route.metadata);
   return {
     key: `${kind}/${namespace}/${name}`,
     id: `${namespace}/${name}`,
@@ -183,7 +188,16 @@ function describe(kind: RouteKind, route: AnyRoute & WithWildcardKinds) {
     hasHostnames: 'hostnames' in route.spec && (route.spec.hostnames ?? []).length > 0,
     ...(wildcardKind && { wildcardKind }),
     ...(solverNamespaces && { solverNamespaces }),
-    ...(requiredPolicies && { requiredPolicies }),
+    ...requirementsOf(route),
     ...ignoredFieldsOf(route),
   };
+}
+
+function requirementsOf(route: AnyRoute): Pick<RouteBase, 'requiredPolicies' | 'misspelledRequirement'> {
+  const requiredPolicies = requiredPoliciesOf(route.metadata);
+  if (requiredPolicies) return { requiredPolicies };
+  const misspelledRequirement = Object.keys(route.metadata.annotations ?? {}).find(
+    (key) => resemblesRequiredPolicies(key) && !ignoredPoliciesOf(route).includes(key),
+  );
+  return misspelledRequirement === undefined ? {} : { misspelledRequirement };
 }

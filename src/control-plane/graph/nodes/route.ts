@@ -42,6 +42,8 @@ export interface RouteBase extends Aged, WithIgnoredFields {
   readonly solverNamespaces?: readonly string[];
   /** The names in the annotation `required-policies`. */
   readonly requiredPolicies?: readonly string[];
+  /** The key of an annotation that resembles `required-policies`, if the route lacks that one. */
+  readonly misspelledRequirement?: string;
   readonly parents: readonly ParentNode[];
 }
 

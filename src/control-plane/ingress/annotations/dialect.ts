@@ -22,8 +22,8 @@ type FeatureReader = (
 
 /** What the annotations of one Ingress can refer to. */
 export interface ReadingContext {
-  /** Why no Ingress of the class is served. */
-  readonly closedClass?: AnnotationProblem | undefined;
+  /** A problem that all Ingresses of the class have. */
+  readonly classProblem?: AnnotationProblem | undefined;
   /** The namespace of the Ingress. */
   readonly namespace: string;
   readonly settings: IngressSettings;

@@ -48,10 +48,10 @@ export function readFeatures(
   const own = new AnnotationReader(TRICKSTER_DIALECT.prefix, ingress.metadata.annotations);
   const misspelled = misspelledRequirements(ingress);
   own.ignore(...misspelled.map(({ annotation }) => annotation.replace(TRICKSTER_DIALECT.prefix, '')));
-  const closing = context.closedClass ? [context.closedClass, ...misspelled] : misspelled;
+  const problems = context.classProblem ? [context.classProblem, ...misspelled] : misspelled;
   const foreign = readForeignAnnotations(ingress, supportsNginx);
   const parts = [
-    ...(closing.length > 0 ? [{ problems: closing }] : []),
+    ...(problems.length > 0 ? [{ problems }] : []),
     ...(supportsNginx ? readDialect(NGINX_DIALECT, nginxReader(ingress, context), ingress, context) : []),
     ...(own.isEmpty ? [] : readDialect(TRICKSTER_DIALECT, own, ingress, context)),
     ...(uncounted.problems ? [uncounted] : []),

@@ -85,6 +85,7 @@ describe('ControlPass', () => {
       events: [],
       infrastructure: [],
       obsoleteServices: [],
+      classChecks: { problems: new Map(), passed: [], closed: [] },
     });
   const programmed = (statuses: List<PlannedStatus> | undefined) => {
     const status = statuses?.at(0)?.status;

@@ -126,7 +126,9 @@ describe('the record of hostnames', () => {
     const shop = route('shop/web', 'shop.example.test', NEW);
     await settle(EDGE, shop);
     expect(await settle(EDGE, shop, route('blog/web', '*.example.test', OLD))).to.deep.equal([]);
-    expect(recorded()).to.equal('version 2\n1 shop shop.example.test 80\n2 blog *.example.test 80\n');
+    expect(recorded()).to.equal(
+      'version 2\n1 shop shop.example.test 80\n2 blog *.example.test 80\nclasses\n',
+    );
   });
 
   it('keeps a hostname while its Gateway is missing, but not for a route that is being deleted', async () => {
@@ -171,7 +173,7 @@ describe('the record of hostnames', () => {
     await settle(EDGE, route('data/web', 'data.test', NEW));
     gaps = [UNREAD];
     await settle(EDGE, shop);
-    expect(recorded()).to.equal('version 2\n1 data data.test 80\n2 shop shop.test 80\n');
+    expect(recorded()).to.equal('version 2\n1 data data.test 80\n2 shop shop.test 80\nclasses\n');
     expect(await settle(EDGE, shop, route('blog/web', 'shop.test', OLD))).to.deep.equal(['blog']);
   });
 
@@ -186,7 +188,7 @@ describe('the record of hostnames', () => {
       await settle(EDGE, route('data/web', owned, OLD), blog);
       gaps = [UNREAD];
       await settle(EDGE, blog);
-      expect(recorded()).to.equal(`version 2\n1 data ${owned} 80\n`);
+      expect(recorded()).to.equal(`version 2\n1 data ${owned} 80\nclasses\n`);
       gaps = [];
       await settle(EDGE, blog);
       expect(recorded()?.match(/^\d.*/gm)).to.deep.equal(['2 blog data.test 80']);
@@ -198,7 +200,7 @@ describe('the record of hostnames', () => {
     expect(await pass(objects)).to.deep.equal(['shop']);
     api.intercept = () => undefined;
     await clock.advance(60_000);
-    expect(recorded()).to.equal('version 2\n1 blog shop.test 80\n');
+    expect(recorded()).to.equal('version 2\n1 blog shop.test 80\nclasses\n');
   });
 
   it("is not overwritten by a leader that has not seen it, and keeps another installation's key", async () => {
@@ -209,7 +211,7 @@ describe('the record of hostnames', () => {
     expect(await settle(...objects)).to.deep.equal(['blog']);
     expect(api.objects.get(PATH)?.['data']).to.deep.equal({
       ...data,
-      [LOCATION.key]: 'version 2\n4 shop shop.test 80\n',
+      [LOCATION.key]: 'version 2\n4 shop shop.test 80\nclasses\n',
     });
   });
 

@@ -50,12 +50,29 @@ describe('an adopted class', () => {
   for (const [title, objects, isClosed] of [
     ['an internal load balancer', [PRIVATE, ours()], true],
     ['source ranges', [old({ loadBalancerSourceRanges: ['10.0.0.0/8'] }), ours()], true],
-    ['a ClusterIP', [old({ type: 'ClusterIP' }), ours()], false],
+    ['a ClusterIP', [old({ type: 'ClusterIP' }), ours()], true],
+    ['a ClusterIP, like the gateway', [old({ type: 'ClusterIP' }), ours({ type: 'ClusterIP' })], false],
+    [
+      'a ClusterIP, and the gateway a node port',
+      [old({ type: 'ClusterIP' }), ours({ type: 'NodePort' })],
+      true,
+    ],
+    [
+      'a ClusterIP, and the gateway an internal load balancer',
+      [old({ type: 'ClusterIP' }), ours({}, { annotations: INTERNAL })],
+      false,
+    ],
     ['an internal load balancer, and the gateway a ClusterIP', [PRIVATE, ours({ type: 'ClusterIP' })], true],
     ['a Service in default', [old({}, { annotations: INTERNAL }, 'default/controller'), ours()], false],
     ['a Service in team-kongo', [old({}, { annotations: INTERNAL }, 'team-kongo/controller'), ours()], false],
     ['source ranges for everyone', [old({ loadBalancerSourceRanges: ['0.0.0.0/0'] }), ours()], false],
-    ['a node port', [old({ type: 'NodePort' }), ours()], false],
+    ['a node port', [old({ type: 'NodePort' }), ours()], true],
+    ['a node port, like the gateway', [old({ type: 'NodePort' }), ours({ type: 'NodePort' })], false],
+    [
+      'a private Service that is being deleted',
+      [old({}, { annotations: INTERNAL, deletionTimestamp: '2027-01-01T00:00:00Z' }), ours()],
+      false,
+    ],
     ['a private and a public Service', [PRIVATE, old({}, {}, 'ingress-nginx/public'), ours()], false],
     [
       'only a webhook',

@@ -28,7 +28,7 @@ const ANNOTATION = `metadata.annotations["${REQUIRED_POLICIES}"]`;
 interface Requirement {
   /** The index of the rule. */
   readonly index: number;
-  /** `namespace/name` of the policy. Undefined for an empty annotation, which usually comes from an unset template variable. */
+  /** `namespace/name` of the policy. Undefined for a misspelled annotation, and for an empty one, which usually comes from an unset template variable. */
   readonly id: string | undefined;
   readonly field: string;
 }
@@ -78,7 +78,9 @@ function requirementsOf(route: RouteNode): readonly Requirement[] {
   const isImplied = ingressOfRoute(route.name) !== undefined;
   const named = isImplied ? undefined : route.requiredPolicies?.map((name) => `${route.namespace}/${name}`);
   const annotated = named?.length === 0 ? [undefined] : (named ?? []);
+  const misspelled = isImplied ? [] : [route.misspelledRequirement ?? []].flat();
   return rules.flatMap(({ index, filters }) => [
+    ...misspelled.map((key) => ({ index, id: undefined, field: `metadata.annotations["${key}"]` })),
     ...annotated.map((id) => ({ index, id, field: ANNOTATION })),
     ...filters.flatMap(({ filter }, position) => {
       if (!isRequiredPolicyRef(filter)) return [];
@@ -92,10 +94,7 @@ function closuresOf({ resolved, requirements }: RequiringRoute, policies: Polici
   const listeners = resolved.parents.flatMap(({ attached }) => attached.map(({ listener }) => listener));
   return listeners.flatMap((listener) =>
     requirements.flatMap(({ index, id, field }) => {
-      if (id === undefined)
-        return [
-          { listener, index, reason: atField(field, 'names no policy: list one, or remove the annotation') },
-        ];
+      if (id === undefined) return [{ listener, index, reason: describeUnnamed(field) }];
       if (id.endsWith(`/${DELETED_ROUTE}`)) {
         const cause = `${DELETED_ROUTE} its removal waits until all sources are current`;
         return [{ listener, index, reason: detailed(cause, { id: 'RouteDeleted' }) }];
@@ -108,6 +107,17 @@ function closuresOf({ resolved, requirements }: RequiringRoute, policies: Polici
       return [{ listener, index, reason: atField(field, problem) }];
     }),
   );
+}
+
+function describeUnnamed(field: string): Message {
+  return field === ANNOTATION
+    ? atField(field, 'names no policy: list one, or remove the annotation')
+    : detailed(
+        atField(field, `is not an annotation that the gateway knows: rename it to ${REQUIRED_POLICIES}`),
+        {
+          fix: `Rename the annotation to ${REQUIRED_POLICIES}.`,
+        },
+      );
 }
 
 function describeUnmet(id: string, refusedHere: Condition | undefined, policies: Policies): Message {

@@ -47,6 +47,8 @@ export interface TricksterTrafficNode
   readonly closes: boolean;
   /** It has an access control, or an unknown field that may be one. */
   readonly restricts: boolean;
+  /** It stands for a policy that a restore has not brought back. */
+  readonly isAwaited: boolean;
   /** The policy for TCP, TLS and UDP listeners, if its only fault is a reference of a control that needs HTTP. */
   readonly forStreams?: TricksterTrafficNode | undefined;
 }
@@ -79,6 +81,7 @@ export function resolveTricksterTraffic(
         ? tricksterTrafficConditions.resolvedRefs(skipped[0])
         : tricksterTrafficConditions.refNotFound(missing),
     restricts,
+    isAwaited: 'isAwaited' in policy,
     checksAddress,
     httpOnlyFields,
     bodyCaps: findBodyCaps(policy, scope.settings),

@@ -139,7 +139,8 @@ function reportMissingConfigMap(
       annotation: '',
       configMap: nginx.from,
       type: 'invalid',
-      message: 'was deleted: create it again. Its last settings still apply, but new pods respond with 503',
+      message:
+        'was deleted: create it again. Its last settings still apply, but a rollout waits for it, and other new pods respond with 503',
       isGuard: false,
     });
 }
