@@ -65,6 +65,9 @@ concepts/request-handling.md:
   the rule [fails closed]:
     - fails closed until its policy sets phase, and then calls the service once
     - fails closed if a cache policy changes a header that the service has checked
+  can refuse the request, but never changes it:
+    - give the other backend neither their header nor a forged one
+    - change neither the path, the backend nor the response
   Filters run in the order listed:
     - ExternalAuth authorizes the header that an earlier modifier has set
   A client cannot supply an identity:

@@ -14,11 +14,19 @@ const secret = (request, response) => response.send('secret');
 express()
   .use('/admin', express.Router().get('/users', secret).get('/export.csv', secret))
   .get('/metrics', secret)
+  .get('/staff/users/:id', secret)
+  .get('/api/v1/orders/:id', secret)
   .use((request, response) => response.send('public'))
   .listen(process.env.PORT, '127.0.0.1');
 `;
 
-const SECRET_PATHS = ['/admin/users', '/admin/export.csv', '/metrics'];
+const SECRET_PATHS = [
+  '/admin/users',
+  '/admin/export.csv',
+  '/metrics',
+  '/staff/users/7.csv',
+  '/api/v1/orders/7.csv',
+];
 
 function spellingsOf(path: string): readonly string[] {
   const capitalized = path.replace(/\/\w/g, (start) => start.toUpperCase());
@@ -36,9 +44,20 @@ function siteOf(listenerPort: number, backendPort: number): readonly object[] {
     k8s.gateway('shop/edge', [{ name: 'http', protocol: 'HTTP', port: listenerPort }]),
     k8s.serviceAt('shop/app', backendPort),
     k8s.httpRoute('shop/site', 'edge', [
-      ruleFor(['PathPrefix', '/'], ['RegularExpression', String.raw`/.*\.csv`]),
+      ruleFor(
+        ['PathPrefix', '/'],
+        ['RegularExpression', String.raw`/.*\.(csv|xlsx|ods)`],
+        ['RegularExpression', '/api/v[0-9]+/login'],
+      ),
     ]),
-    k8s.httpRoute('shop/admin', 'edge', [ruleFor(['PathPrefix', '/admin'], ['Exact', '/metrics'])]),
+    k8s.httpRoute('shop/admin', 'edge', [
+      ruleFor(
+        ['PathPrefix', '/admin'],
+        ['Exact', '/metrics'],
+        ['RegularExpression', '/staff(/.*)?'],
+        ['PathPrefix', '/api/v1'],
+      ),
+    ]),
     k8s.trafficPolicy('shop/office', 'admin', { ipACL: { allow: ['192.0.2.0/24'] } }),
   ];
 }
@@ -58,7 +77,7 @@ export const expressGuards: Application = {
         }
       });
       await run.check('other pages stay open', async () => {
-        for (const path of ['/About/', '/Administrators', '/metrics/help', '/prices.csv'])
+        for (const path of ['/About/', '/Administrators', '/metrics/help', '/prices.csv', '/api/v1/login'])
           assert.equal((await sendRequest(gateway.ports, { path })).body, 'public', path);
       });
     } finally {

@@ -28,7 +28,7 @@ import { gatewayClassProblems, ingressClassProblems } from '../../app/translatio
 import { likelyMistakes } from './likely-mistakes.js';
 import { assumeServed } from './missing-resources.js';
 import { reportProgress } from './progress/progress.js';
-import { shadowedGuards } from './shadowed-guards.js';
+import { coveredGuards } from './covered-guards.js';
 import { statusProblems } from './status-problems.js';
 import { stepOrderWarnings } from './step-order-warnings.js';
 import { unsafeCaching } from './unsafe-caching.js';
@@ -114,7 +114,7 @@ export function findProblems(
     ...acmeHints(state),
     ...unsafeCaching(state, configuration),
     ...stepOrderWarnings(state, configuration),
-    ...shadowedGuards(state, configuration),
+    ...coveredGuards(state, configuration),
     ...http3QueueWarnings(state, configuration),
     ...missingParents(state),
     ...gatewayClassProblems(state, controllerName),

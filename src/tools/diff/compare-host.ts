@@ -286,7 +286,7 @@ function effectOf(
   [{ rule, matchedPrefix }, ...others]: readonly [Candidate<HttpRule>, ...Candidate<HttpRule>[]],
   { path, queryStart }: RequestHead,
 ): Behavior {
-  const guarded = side.withGuardsOf(rule, [...new Set(others.map((other) => other.rule))]);
+  const guarded = side.withGuardsOf(rule, [...new Set(others.map(({ source }) => source.rule))]);
   if (!guarded) return { ...behaviorOf(rule), target: 'status 400', outcome: 'failed' };
   const { guards, orders } = behaviorOf(guarded);
   const behavior = { ...behaviorOf(rule), guards, orders };

@@ -130,12 +130,19 @@ function overlapProbes(matches: readonly HttpMatch[], sample: Sampler): readonly
   return patterns.slice(0, MAX_OVERLAPS / Math.max(1, prefixes.length)).flatMap((pattern) =>
     prefixes.flatMap((prefix) =>
       sample(pattern)
+        .flatMap((text) => [text, ...endsOf(text)])
         .map((text) => prefix + text)
         .filter((path) => path.startsWith('/') && patternOf(pattern).test(path))
         .slice(0, 1)
         .map((path) => ({ path, label: `~${pattern}`, isOpenEnded: false })),
     ),
   );
+}
+
+/** The sample without its first segments, for each number of them. */
+export function endsOf(sample: string): readonly string[] {
+  const segments = sample.replace(/^\//, '').split('/');
+  return [...segments.map((_, index) => `/${segments.slice(index).join('/')}`), ''];
 }
 
 function probesOf(

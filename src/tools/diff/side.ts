@@ -13,7 +13,7 @@ import type { ListenerTable } from '../../engine/pipeline/routing/routing-tables
 import type { AccessControl } from '../../shared/ir/access-control.js';
 import type { HttpRoute, HttpRule, VirtualHost } from '../../shared/ir/http.js';
 import type { Listener } from '../../shared/ir/listener.js';
-import { mergeGuards } from '../../shared/ir/merge-guards.js';
+import { borrowGuards } from '../../shared/ir/borrow-guards.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import { compareText } from '../../shared/util/collections/collections.js';
 import { Behaviors } from './behavior.js';
@@ -48,7 +48,7 @@ export class Side {
 
   /** Undefined if the guards of `others` cannot apply to the requests of `rule`. */
   withGuardsOf(rule: HttpRule, others: readonly HttpRule[]): HttpRule | undefined {
-    return mergeGuards(rule, others, (key) => {
+    return borrowGuards(rule, others, (key) => {
       const control = this.#controls.get(key);
       if (control?.type === 'filter') return headersFilteredBy(control);
       return control?.type === 'rewriter' ? headersRewrittenBy(control) : undefined;

@@ -8,7 +8,7 @@ export type Implementation = 'Traefik' | 'Envoy Gateway';
 
 const SEVERAL_DENIALS = 'a request that several access controls deny may get the status of another of them';
 const SIMILAR_PATHS =
-  'access controls also cover paths that differ in case or a final slash, and /admin/x.php of a protected /admin if a rule for .php serves it: to keep such a path open, give it its own rule';
+  'access controls also cover paths that differ in case or a final slash, and /admin/x.php of a protected /admin if a pattern that does not name /admin serves it: to keep such a path open, give it a rule that names it';
 
 export const LOST_DEFAULTS: Readonly<Record<Implementation, readonly string[]>> = {
   Traefik: [

@@ -44,6 +44,18 @@ describe('paths that a backend may take for a protected one', () => {
       pattern('/admin/help/.*\\.html'),
       at('/admin/public'),
     ]);
+    site('file', at('/wp-login.php'), [pattern('/.*\\.php')]);
+    site('segment', at('/admin'), [pattern('/[^/]+/x\\.php'), pattern('/[a-z]{5}/y')]);
+    site('versions', at('/api/v1'), [pattern('/api/v[0-9]+/login')]);
+    site('languages', at('/en'), [pattern('/(en|de)/login')]);
+    site('root', at('/'), [pattern('.*\\.css')]);
+    site('types', pattern('/admin(/.*)?'), [
+      pattern('/.*\\.(php|phtml|php5|inc)'),
+      pattern('/admin/public/.*'),
+    ]);
+    site('preflight', at('/api'), [
+      { matches: [{ path: { type: 'RegularExpression', value: '/.*' }, method: 'OPTIONS' }] },
+    ]);
     site('escaped', pattern('/projects/[^/]+/variables'));
     site('exceptions', at('/admin'), [
       pattern('/admin/login|/admin/logout'),
@@ -104,6 +116,12 @@ describe('paths that a backend may take for a protected one', () => {
     ['escaped', '/Projects/a%2Fb/variables /projects/a%2Fb/variables/', '/Projects/a%2Fb/issues'],
     ['exceptions', '/admin/a /admin/a.php', '/admin/login /admin/logout /admin/static/a /admin/pub/a'],
     ['ingress', '/admin/a /admin/pub/1', '/admin/pub/a'],
+    ['file', '/wp-login.php /WP-login.php', '/index.php'],
+    ['segment', '/admin/x.php /admin/y', '/other/x.php /other/y'],
+    ['versions', '/api/v1/a /api/v1/login/a', '/api/v1/login /api/v2/login'],
+    ['languages', '/en/a /EN/login', '/en/login /de/login'],
+    ['root', '/a', '/a.css'],
+    ['types', '/admin/users.php /Admin/users.php', '/index.php /admin/public/a.php'],
     ['text', '/Admin.php /ADMINS', '/adm'],
     [
       'scripts',
@@ -148,6 +166,12 @@ describe('paths that a backend may take for a protected one', () => {
       );
       expect(responses.map(({ status }) => status)).to.deep.equal(statuses);
     });
+
+  it('are open to a pattern for OPTIONS alone', async () => {
+    const statusOf = async (method: string) =>
+      (await fixture.send({ host: 'preflight.test', path: '/api/cart', method })).status;
+    expect([await statusOf('OPTIONS'), await statusOf('GET')]).to.deep.equal([200, 401]);
+  });
 
   it('keep their own rule and spelling', async () => {
     for (const [host, path] of [

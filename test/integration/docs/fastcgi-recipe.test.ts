@@ -38,6 +38,24 @@ function protectedRoute(name: string, paths: readonly string[], network: string)
   ];
 }
 
+/** Open patterns beside a protected pattern, prefix and script. */
+function patternSite() {
+  const patterns = (...values: string[]) =>
+    values.map((value) => ({ path: { type: 'RegularExpression', value } }));
+  const route = (name: string, matches: readonly object[]) =>
+    k8s.httpRoute(`shop/${name}`, 'shop', [{ matches, backendRefs: [{ name: 'php', port: 9000 }] }], {
+      hostnames: ['types.test'],
+    });
+  return [
+    route(
+      'types',
+      patterns(String.raw`/.*\.(php|phtml|php5)(/.*)?`, String.raw`/(staff|guests)/index\.php/login`),
+    ),
+    route('office', [...patterns('/admin(/.*)?'), ...prefixes(['/admin.php', '/staff'])]),
+    k8s.trafficPolicy('shop/office', 'office', { ipACL: { allow: ['192.0.2.0/24'] } }),
+  ];
+}
+
 const describeWithPhp = describeNeeding('php-fpm', () => PHP_FPM !== undefined);
 
 function serveRecipe(fixPathInfo: 0 | 1) {
@@ -78,6 +96,7 @@ function serveRecipe(fixPathInfo: 0 | 1) {
           hostnames: ['all.test'],
         }),
         ...recipe,
+        ...patternSite(),
         ...protectedRoute('denied', ['/admin', '/admin.php'], '192.0.2.0/24'),
         ...protectedRoute('allowed', ['/staff'], '127.0.0.0/8'),
         k8s.httpRoute('shop/api', 'shop', [{ matches: prefixes(['/api']) }], { hostnames: [HOST] }),
@@ -123,6 +142,17 @@ describeWithPhp('the FastCGI recipe with PHP-FPM [extended]', () => {
       if (path !== '/admin') expect((await get(path, 'all.test')).body, path).to.equal('private');
     }
     expect(await get('/staff/index.php/a')).to.include({ status: 200, body: 'staff /a' });
+  });
+
+  it('runs no protected script for a pattern of file types, but does for one that names its path', async () => {
+    const paths =
+      '/admin/index.php /admin/index.php/x /admin.php /admin.php/x //admin.php /staff/index.php/a';
+    for (const path of paths.split(' ')) {
+      expect((await get(path, 'types.test')).status, path).to.equal(403);
+      expect((await get(path, 'all.test')).body, path).to.match(/^(private|staff)/);
+    }
+    expect((await get('/index.php', 'types.test')).body).to.equal('index ');
+    expect((await get('/staff/index.php/login', 'types.test')).body).to.equal('staff /login');
   });
 
   it('leaves the prefix of another route to that route', async () => {

@@ -46,8 +46,25 @@ describeOverProtocols('basic authentication and satisfy annotations of ingress-n
     paths: { '/admin': 'Prefix' },
   });
 
+  const PASSWORD = '{auth-type: basic, auth-secret: file}';
+  fixture.ingress('metrics', PASSWORD, { host: 'site.test', paths: { '/metrics': 'Exact' } });
+  const scripts = fixture.ingress('scripts', '{use-regex: "true"}', {
+    paths: { '/.*\\.php': 'ImplementationSpecific' },
+  });
+  fixture.ingress('staff', PASSWORD, { host: 'scripts.test', paths: { '/staff': 'Prefix' } });
+
   before(() => fixture.start());
   after(() => fixture.stop());
+
+  it('require the password for an exact path with a final slash', async () => {
+    expect((await site.sendRequest('/metrics/')).status).to.equal(401);
+    expect((await site.sendRequest('/metrics/a')).status).to.equal(200);
+  });
+
+  it('let a longer regular expression replace a protected path, as in nginx', async () => {
+    expect((await scripts.sendRequest('/staff/a')).status).to.equal(401);
+    expect((await scripts.sendRequest('/staff/a.php')).status).to.equal(200);
+  });
 
   it('allow a client with the password, and remove Authorization for the backend', async () => {
     const refused = await file.sendRequest();
@@ -60,7 +77,7 @@ describeOverProtocols('basic authentication and satisfy annotations of ingress-n
   });
 
   it('require the password for every spelling of a protected path', async () => {
-    for (const path of ['/admin', '//admin', '/./admin//x', '/%61dmin'])
+    for (const path of ['/admin', '//admin', '/./admin//x', '/%61dmin', '/Admin/users'])
       expect((await admin.sendRequest(path)).status, path).to.equal(401);
     expect((await site.sendRequest('//administrator')).status).to.equal(200);
   });

@@ -31,3 +31,23 @@ export class Slot<T> {
     return value;
   }
 }
+
+/** An owner with values of its own for the `hidden` slots, which start empty. It shares all other slots with `owner`. */
+export function withPrivateSlots(owner: SlotOwner, hidden: readonly object[]): SlotOwner {
+  const shared: SlotEntry = {
+    slot: owner,
+    value: undefined,
+    get next() {
+      return owner.slots;
+    },
+  };
+  const first = hidden.reduce<SlotEntry>((next, slot) => ({ slot, next, value: undefined }), shared);
+  return {
+    get slots(): SlotEntry {
+      return first;
+    },
+    set slots(added: SlotEntry | undefined) {
+      if (added) owner.slots = { ...added, next: owner.slots };
+    },
+  };
+}

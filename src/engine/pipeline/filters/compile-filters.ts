@@ -45,6 +45,8 @@ export interface FilterServices {
   readonly trace: (filter: RequestTrace) => RequestStep;
   /** Creates the client of an external service. The filter's `upstream` is passed in resolved form. */
   readonly authorize: (filter: ExternalAuth, upstream: UpstreamTarget) => Authenticator;
+  /** Set if some ExternalAuth filters belong to another rule. */
+  readonly wrapAuthorization?: (filter: ExternalAuth, step: RequestStep) => RequestStep;
 }
 
 export const NO_FILTERS: CompiledFilters = { requestSteps: [], responseSteps: [] };
@@ -101,14 +103,20 @@ function compileFilter(filter: HttpFilter, services: FilterServices): CompiledFi
       const upstream = resolve(filter.upstream, services);
       return upstream ? onRequest(new Mirror(filter, upstream, services.mirror)) : NO_FILTERS;
     }
-    case 'external-auth': {
-      const upstream = resolve(filter.upstream, services);
-      // GEP-1494: if the service cannot be called, the request is denied.
-      if (!upstream) return onRequest(DENY);
-      const step = new ExternalAuthorization(filter, services.authorize(filter, upstream));
-      return { requestSteps: [step], responseSteps: step.responseSteps };
-    }
+    case 'external-auth':
+      return compileExternalAuth(filter, services);
   }
+}
+
+function compileExternalAuth(filter: ExternalAuth, services: FilterServices): CompiledFilters {
+  const upstream = resolve(filter.upstream, services);
+  // GEP-1494: if the service cannot be called, the request is denied.
+  if (!upstream) return onRequest(DENY);
+  const step = new ExternalAuthorization(filter, services.authorize(filter, upstream));
+  return {
+    requestSteps: [services.wrapAuthorization?.(filter, step) ?? step],
+    responseSteps: step.responseSteps,
+  };
 }
 
 function compileCors(filter: Cors): CompiledFilters {

@@ -39,11 +39,12 @@ export function toCandidate<R>(rule: R, source: MatchSource): Candidate<R> {
 }
 
 /** Whether a rule may keep a request from the backend. The types of its access controls are not known here. */
-export function mayGuard({ accessControls, refusal, backends, filters }: HttpRule): boolean {
+export function mayGuard({ steps = [], refusal, backends, filters }: HttpRule): boolean {
   const isAuthorized = [filters, ...backends.map((backend) => backend.filters)].some((list) =>
     list.some(({ type }) => type === 'external-auth'),
   );
-  return accessControls !== undefined || refusal !== undefined || backends.length === 0 || isAuthorized;
+  const hasControl = steps.some((step) => step.type === 'control' && step.isDetecting !== true);
+  return hasControl || refusal !== undefined || backends.length === 0 || isAuthorized;
 }
 
 export function matchesDecodedPath({ source }: Candidate<unknown>): boolean {

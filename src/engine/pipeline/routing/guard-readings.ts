@@ -7,7 +7,10 @@ import { type Candidate, mayGuard } from './candidate.js';
 import type { VirtualHosts } from './virtual-hosts.js';
 
 /** Returns the entry of `found` with the access controls of `others` added to its own, or undefined if they cannot apply. */
-export type GuardMerger = (found: Candidate<RuleEntry>, others: readonly HttpRule[]) => RuleEntry | undefined;
+export type GuardMerger = (
+  found: Candidate<RuleEntry>,
+  others: readonly Candidate<RuleEntry>[],
+) => RuleEntry | undefined;
 
 /**
  * A request goes to the rule that its path matches as sent, and is forwarded as sent. A backend may take it for a path of
@@ -24,7 +27,7 @@ export function guardReadings(
   if (!guarded) return found;
   const { others, closed } = guarded;
   if (closed) return closed;
-  const merged = mergeGuards(found, [...new Set(others.map(({ source }) => source.rule))]);
+  const merged = mergeGuards(found, others);
   if (!merged) return { ...found, rule: { ...found.rule, requestSteps: [REJECT_AMBIGUOUS] } };
   const rule = hidesParentSegment(head.path) ? withoutRewrites(merged, found.source.rule) : merged;
   return rule === found.rule ? found : { ...found, rule };

@@ -1,29 +1,38 @@
 /**
- * Many backends take `/Admin/` for `/admin`, and a rule for `/.*\.php` does not mean to open `/admin`. A request must
- * therefore also pass the guards of each rule that matches it without regard to case or a final slash, and is more specific
- * than its own. Against a prefix, a regular expression is only as specific as its literal start.
+ * Finds the other rules whose guards a request must pass.
+ *
+ * Many backends take `/Admin/` for `/admin`, so these are the rules that it matches without regard to case or a final slash,
+ * and that are more specific than its own. A rule for `/.*\.php` does not mean to open `/admin`, so they are also the rules
+ * whose path its own regular expression covers without naming it.
  */
-import { literalStartOf } from '../../../shared/formats/regex/pattern-structure.js';
+import { comparePatterns } from '../../../shared/formats/http/location-pattern.js';
+import { foldCase } from '../../../shared/formats/http/path-readings.js';
+import { guardNamesOf, withoutLimits } from '../../../shared/ir/borrow-guards.js';
 import type { HttpRule } from '../../../shared/ir/http.js';
-import { pathsOf } from '../../../shared/ir/merge-guards.js';
-import { lazy, perObject } from '../../../shared/util/lazy.js';
+import { lazy } from '../../../shared/util/lazy.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 import { type Candidate, matchesDecodedPath, mayGuard } from './candidate.js';
 import { byPath, firstOf, type Leaf, longestFirst, pathOf } from './leaf.js';
-import { compilePatternSet, type PatternSet } from './pattern.js';
+import { namesPath } from './names-path.js';
+import { compilePatternSet } from './pattern.js';
 import { PrefixSet } from './prefix-set.js';
 
 type Candidates<R> = readonly Candidate<R>[];
 
+interface SimilarMatches<R> {
+  /** The matches whose guards apply. `source.rule` has only those guards. */
+  readonly guards: Candidate<R>[];
+  /** The matches whose guards do not apply, because a regular expression is an exception to them. */
+  readonly exceptions: Candidate<R>[];
+}
+
 /** The rules of a host whose guards differ. */
 export class SimilarPaths<R> {
   readonly #groups: () => readonly FoldedTable<R>[];
-  readonly #stricter: ReadonlySet<HttpRule>;
 
   private constructor(groups: readonly Candidates<R>[], stricter: ReadonlySet<HttpRule>) {
     // Compiled on demand, because many hosts get no request from one revision to the next.
     this.#groups = lazy(() => groups.map((candidates) => new FoldedTable(candidates, stricter)));
-    this.#stricter = stricter;
   }
 
   /**
@@ -32,46 +41,28 @@ export class SimilarPaths<R> {
    * @param groups each group is matched only if those before it have no match.
    */
   static of<R>(groups: readonly Candidates<R>[]): SimilarPaths<R> | undefined {
-    const candidates = groups.flat();
-    // The rules of ingress-nginx's classes cover what they cover in nginx.
-    const guarding = candidates.filter((one) => mayGuard(one.source.rule) && !matchesDecodedPath(one));
-    if (guarding.length === 0) return undefined;
-    const rules = [...new Set(candidates.map(({ source }) => source.rule))];
-    const common = rules.map(guardsOf).reduce((shared, own) => shared.filter((guard) => own.includes(guard)));
-    const stricter = guarding
-      .map(({ source }) => source.rule)
-      .filter((rule) => guardsOf(rule).length > common.length && !movesContent(rule));
+    const rules = [...new Set(groups.flat().map(({ source }) => source.rule))];
+    const guarding = rules.filter(mayGuard);
+    if (guarding.length === 0 || rules.length === 1) return undefined;
+    const common = rules
+      .map(guardNamesOf)
+      .reduce((shared, own) => shared.filter((guard) => own.includes(guard)));
+    const stricter = guarding.filter(
+      (rule) => guardNamesOf(rule).length > common.length && !movesContent(rule),
+    );
     return stricter.length > 0 ? new SimilarPaths(groups, new Set(stricter)) : undefined;
   }
 
-  /** Returns the other matches whose guards apply to a request. `own` is the one that routes it. */
-  match(request: RequestHead, own: Candidate<R> | undefined): Candidates<R> {
-    const found: Candidate<R>[] = [];
+  /** @param own the match that routes the request. */
+  match(request: RequestHead, own: Candidate<R> | undefined): SimilarMatches<R> {
+    const found: SimilarMatches<R> = { guards: [], exceptions: [] };
     for (const group of this.#groups()) {
-      const isOwn = own !== undefined && group.has(own);
-      group.collect(request, isOwn ? own : undefined, found);
-      if (isOwn) break;
+      group.collect(request, own, found);
+      if (own && group.has(own)) break;
     }
-    if (found.length === 0) return found;
-    const passed = own ? guardsOf(own.source.rule) : [];
-    return found.filter(
-      ({ source: { rule } }) =>
-        this.#stricter.has(rule) && guardsOf(rule).some((guard) => !passed.includes(guard)),
-    );
+    return found;
   }
 }
-
-/** Names each guard of a rule once. */
-const guardsOf = perObject((rule: HttpRule): readonly string[] => {
-  const names = pathsOf(rule).flatMap((steps) =>
-    steps.flatMap((step) => {
-      if (step.type === 'control') return step.role === 'edit' ? [] : step.key;
-      return step.type === 'external-auth' ? JSON.stringify(step) : [];
-    }),
-  );
-  const isClosed = rule.refusal !== undefined || rule.backends.length === 0;
-  return [...new Set(isClosed ? [...names, 'closed'] : names)];
-});
 
 /** A redirect protects its paths only if it leads to their HTTPS form, where a login may apply. */
 function movesContent({ filters }: HttpRule): boolean {
@@ -108,10 +99,11 @@ type FoldedLeaves<R> = readonly [folded: string, leaves: readonly Leaf<R>[]];
 /** Like a `PathTable`, but it finds every match, without regard to case or a final slash. */
 class FoldedTable<R> {
   readonly #candidates: ReadonlySet<Candidate<R>>;
+  readonly #stricter: ReadonlySet<HttpRule>;
   readonly #exact: ReadonlyMap<string, readonly Leaf<R>[]>;
-  readonly #patterns: PatternSet | undefined;
-  /** By position in the pattern set. */
-  readonly #patternLeaves: readonly (readonly [source: string, leaf: Leaf<R>])[];
+  /** Only those of stricter rules. */
+  readonly #patterns: PatternMatcher<R> | undefined;
+  readonly #patternsAsWritten: () => PatternMatcher<R>;
   readonly #prefixes: PrefixSet;
   /** By position in the prefixes. */
   readonly #prefixLeaves: readonly FoldedLeaves<R>[];
@@ -125,12 +117,14 @@ class FoldedTable<R> {
       text = [],
     } = Object.groupBy(candidates, ({ source: { match } }) => (match.path.isText ? 'text' : match.path.type));
     this.#candidates = new Set(candidates);
+    this.#stricter = stricter;
     this.#exact = new Map(foldedLeaves(exact, (path) => withoutFinalSlash(foldCase(path))));
-    this.#patternLeaves = [...byPath(regex)].filter(([, leaf]) =>
-      [leaf].flat().some(({ source }) => stricter.has(source.rule)),
-    );
-    const sources = this.#patternLeaves.map(([source]) => `(?i:${source})`);
-    this.#patterns = sources.length > 0 ? compilePatternSet(sources) : undefined;
+    const patterns = [...byPath(regex)].sort(([a], [b]) => comparePatterns(a, b));
+    const guarded = patterns
+      .filter(([, leaf]) => [leaf].flat().some(({ source }) => stricter.has(source.rule)))
+      .map(([source, leaf]) => [`(?i:${source})`, leaf] as const);
+    this.#patterns = guarded.length > 0 ? patternMatcher(guarded) : undefined;
+    this.#patternsAsWritten = lazy(() => patternMatcher(patterns));
     this.#prefixLeaves = foldedLeaves(prefix, foldCase);
     this.#prefixes = new PrefixSet(this.#prefixLeaves.map(([path]) => path));
     this.#texts = foldedLeaves(text, foldCase);
@@ -140,45 +134,77 @@ class FoldedTable<R> {
     return this.#candidates.has(candidate);
   }
 
-  /** Adds the matches that are more specific than `own` to `found`. */
-  collect(request: RequestHead, own: Candidate<R> | undefined, found: Candidate<R>[]): void {
-    if (own?.source.match.path.type === 'exact') return;
-    const path = pathOf(request);
-    const folded = foldCase(path);
-    if (this.#exact.size > 0)
-      addFirstOfEach(this.#exact.get(withoutFinalSlash(folded)) ?? [], request, found);
-    if (this.#patterns) found.push(...this.#patternMatches(request, own));
-
-    const toBeat = own ? literalLengthOf(own) : -1;
-    for (const [prefix, leaves] of this.#prefixesOf(folded)) {
-      if (prefix.length <= toBeat) return;
-      const matches: Candidate<R>[] = [];
-      addFirstOfEach(leaves, request, matches);
-      // Without the regular expression, this rule would route the request, so shorter prefixes do not count.
-      const routing = matches.find(({ source }) => path.startsWith(source.match.path.value));
-      found.push(...(routing ? [routing] : matches));
-      if (routing) return;
+  collect(request: RequestHead, own: Candidate<R> | undefined, found: SimilarMatches<R>): void {
+    // Every rule of a more specific hostname is more specific than the request's own.
+    const rival = own && this.has(own) ? own : undefined;
+    if (rival?.source.match.path.type === 'exact') return;
+    const folded = foldCase(pathOf(request));
+    const patterns = this.#patterns ? foldedMatches(this.#patterns, request) : [];
+    const closer = this.#exactMatches(request, folded);
+    if (rival && isPattern(rival)) {
+      closer.push(...patterns.filter((one) => valueOf(one).length > valueOf(rival).length));
+      const shorter = patterns.filter((one) => valueOf(one).length <= valueOf(rival).length);
+      this.#collectCovered(request, rival, [...shorter, ...this.#prefixMatches(request, folded, -1)], found);
+    } else {
+      const toBeat = rival ? foldCase(valueOf(rival)).length : -1;
+      closer.push(...patterns, ...this.#prefixMatches(request, folded, toBeat));
     }
+    for (const one of closer) if (this.#addsGuard(one, own, one.source.rule)) found.guards.push(one);
   }
 
   /**
-   * A direct response for any directory, or for `[A-Z]`, blocks one spelling in order to serve the other. So it covers a
-   * path without the slash only if it singles out that name, and no path without capitals if it asks for one.
+   * Follows the matches that the regular expression `own` takes precedence over, in the order in which they would route the
+   * request. Each applies unless an earlier one is an exception to it, as an open `/admin/public` is to `/admin`.
    */
-  #patternMatches(request: RequestHead, own: Candidate<R> | undefined): Candidates<R> {
+  #collectCovered(
+    request: RequestHead,
+    own: Candidate<R>,
+    covered: Candidates<R>,
+    found: SimilarMatches<R>,
+  ): void {
+    const protects = (one: Candidate<R>): boolean =>
+      this.#addsGuard(one, own, withoutLimits(one.source.rule));
+    if (!covered.some((one) => !followNginx(own, one) && protects(one))) return;
     const path = pathOf(request);
-    const toBeat = own?.pattern && !own.source.match.path.isText ? own.pattern.source.length : 0;
-    const matchesOf = (text: string): Candidates<R> =>
-      (this.#patterns?.matching(text) ?? []).flatMap((position) => {
-        const [source = '', leaf] = this.#patternLeaves[position] ?? [];
-        return source.length > toBeat ? (firstOf(leaf, request) ?? []) : [];
-      });
-    const blocksAnyName = (one: Candidate<R>): boolean =>
-      respondsDirectly(one) && matchesOf(`${path}x/`).includes(one);
-    const toggled = path.endsWith('/')
-      ? matchesOf(path.slice(0, -1))
-      : matchesOf(`${path}/`).filter((one) => !blocksAnyName(one));
-    return [...matchesOf(path), ...toggled].filter((one) => !blocksCapitals(one) || /[A-Z]/.test(path));
+    const asWritten = this.#patternsAsWritten()(path, request);
+    const patterns = [...new Set([...asWritten, ...covered.filter(isPattern)])]
+      .filter((one) => one !== own)
+      .sort((a, b) => comparePatterns(valueOf(a), valueOf(b)));
+    const earlier = [own];
+    for (const one of [...patterns, ...covered.filter((other) => !isPattern(other))]) {
+      if (protects(one)) {
+        if (earlier.some((exception) => isException(exception, one, path))) {
+          found.exceptions.push(one);
+          continue;
+        }
+        found.guards.push({ ...one, source: { ...one.source, rule: withoutLimits(one.source.rule) } });
+      }
+      if (asWritten.includes(one) && !movesContent(one.source.rule)) earlier.push(one);
+      else if (!isPattern(one) && path.startsWith(valueOf(one))) return;
+    }
+  }
+
+  /** @param guarded the rule of `other`, or the part of it that would apply. */
+  #addsGuard(other: Candidate<R>, own: Candidate<R> | undefined, guarded: HttpRule): boolean {
+    if (!this.#stricter.has(other.source.rule)) return false;
+    const passed = own ? guardNamesOf(own.source.rule) : [];
+    return guardNamesOf(guarded).some((guard) => !passed.includes(guard));
+  }
+
+  #exactMatches(request: RequestHead, folded: string): Candidate<R>[] {
+    return this.#exact.size > 0 ? firstOfEach(this.#exact.get(withoutFinalSlash(folded)) ?? [], request) : [];
+  }
+
+  /** Longest first. Of prefixes that differ only in case, the one that matches as written hides the others. */
+  #prefixMatches(request: RequestHead, folded: string, toBeat: number): Candidates<R> {
+    const found: Candidate<R>[] = [];
+    for (const [prefix, leaves] of this.#prefixesOf(folded)) {
+      if (prefix.length <= toBeat) break;
+      const matches = firstOfEach(leaves, request);
+      const asWritten = matches.find((one) => request.path.startsWith(valueOf(one)));
+      found.push(...(asWritten ? [asWritten] : matches));
+    }
+    return found;
   }
 
   /** Longest first. */
@@ -193,11 +219,53 @@ class FoldedTable<R> {
   }
 }
 
-function addFirstOfEach<R>(leaves: readonly Leaf<R>[], request: RequestHead, found: Candidate<R>[]): void {
-  for (const leaf of leaves) {
-    const first = firstOf(leaf, request);
-    if (first) found.push(first);
-  }
+/** In nginx, a regular expression replaces the other locations. */
+export function followNginx(pattern: Candidate<unknown>, other: Candidate<unknown>): boolean {
+  return matchesDecodedPath(pattern) && matchesDecodedPath(other);
+}
+
+function isException(pattern: Candidate<unknown>, other: Candidate<unknown>, path: string): boolean {
+  if (followNginx(pattern, other)) return true;
+  const { rule, match } = pattern.source;
+  return (
+    rule.matches.every(({ method }) => method === 'OPTIONS') ||
+    namesPath(match.path, other.source.match.path, path)
+  );
+}
+
+function isPattern({ source: { match } }: Candidate<unknown>): boolean {
+  return match.path.type === 'regex' && match.path.isText !== true;
+}
+
+function valueOf({ source }: Candidate<unknown>): string {
+  return source.match.path.value;
+}
+
+/** Returns the matches for a spelling of the request's path. */
+type PatternMatcher<R> = (path: string, request: RequestHead) => Candidates<R>;
+
+function patternMatcher<R>(leaves: readonly (readonly [source: string, leaf: Leaf<R>])[]): PatternMatcher<R> {
+  const patterns = compilePatternSet(leaves.map(([source]) => source));
+  return (path, request) =>
+    patterns.matching(path).flatMap((position) => firstOf(leaves[position]?.[1], request) ?? []);
+}
+
+/**
+ * A direct response for any directory, or for `[A-Z]`, blocks one spelling in order to serve the other. So it covers a
+ * path without the slash only if it singles out that name, and no path without capitals if it asks for one.
+ */
+function foldedMatches<R>(matcher: PatternMatcher<R>, request: RequestHead): Candidates<R> {
+  const path = pathOf(request);
+  const blocksAnyName = (one: Candidate<R>): boolean =>
+    respondsDirectly(one) && matcher(`${path}x/`, request).includes(one);
+  const toggled = path.endsWith('/')
+    ? matcher(path.slice(0, -1), request)
+    : matcher(`${path}/`, request).filter((one) => !blocksAnyName(one));
+  return [...matcher(path, request), ...toggled].filter((one) => !blocksCapitals(one) || /[A-Z]/.test(path));
+}
+
+function firstOfEach<R>(leaves: readonly Leaf<R>[], request: RequestHead): Candidate<R>[] {
+  return leaves.flatMap((leaf) => firstOf(leaf, request) ?? []);
 }
 
 /** Longest first. */
@@ -209,26 +277,6 @@ function foldedLeaves<R>(
   return [...groups]
     .map(([folded, paths]): FoldedLeaves<R> => [folded, paths.map(([, leaf]) => leaf)])
     .sort(longestFirst);
-}
-
-const literalStartOfMatch = perObject(
-  ({ type, value, isText }: Candidate<unknown>['source']['match']['path']) => {
-    const isPattern = type === 'regex' && !isText;
-    return foldCase(isPattern ? literalStartOf(value, true) : value);
-  },
-);
-
-function literalLengthOf({ source }: Candidate<unknown>): number {
-  return literalStartOfMatch(source.match.path).length;
-}
-
-/** Letters outside ASCII are decoded, because ASP.NET and Windows ignore their case too. */
-function foldCase(path: string): string {
-  const lower = path.toLowerCase();
-  if (!lower.includes('%')) return lower;
-  return lower.replace(/(?:%[89a-f][\da-f])+/g, (escapes) =>
-    Buffer.from(escapes.replaceAll('%', ''), 'hex').toString().toUpperCase().toLowerCase(),
-  );
 }
 
 function withoutFinalSlash(path: string): string {

@@ -196,7 +196,7 @@ export class VirtualHosts<R> {
   matchReadings(request: RequestHead, row: number, found: Candidate<R>): readonly Candidate<R>[] | undefined {
     if (!this.mayGuard) return undefined;
     const { tables, similar } = this.#layout;
-    const others = similar.size > 0 ? similar.get(row)?.match(request, found) : undefined;
+    const others = similar.size > 0 ? similar.get(row)?.match(request, found).guards : undefined;
     if (isAmbiguous(request.path, request.queryStart) && tables[row]?.paths.hasGuards)
       return [...this.#matchUnescaped(row, request), ...(others ?? [])];
     return others?.length ? others : undefined;
@@ -211,7 +211,9 @@ export class VirtualHosts<R> {
       // A redirect has no authentication, so `/admin` needs that of the `/admin/` to which it leads.
       const target =
         found && addsSlash(found) ? this.#matchAt(row, withPath(request, `${path}/`)) : undefined;
-      return [found, target, ...(similar?.match(reading, found) ?? [])].filter((one) => one !== undefined);
+      return [found, target, ...(similar?.match(reading, found).guards ?? [])].filter(
+        (one) => one !== undefined,
+      );
     });
     // A backend that does not decode takes the path as it is, although it was routed by its decoded form.
     const escaped = this.#mayDecode ? this.#matchEscaped(row, request) : undefined;

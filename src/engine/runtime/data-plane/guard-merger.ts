@@ -1,39 +1,91 @@
+import { borrowGuards } from '../../../shared/ir/borrow-guards.js';
 import { type HttpFilter, receivesAnySpelling } from '../../../shared/ir/http-filter.js';
 import type { HttpRule } from '../../../shared/ir/http.js';
-import { mergeGuards } from '../../../shared/ir/merge-guards.js';
+import { controlsOf, stepsOf } from '../../../shared/ir/request-order.js';
 import { perObject } from '../../../shared/util/lazy.js';
 import type { AccessControls } from '../../pipeline/access/access-controls.js';
+import type { CompiledControl } from '../../pipeline/access/compiled-control.js';
 import { compileSteps } from '../../pipeline/access/compile-steps.js';
+import type { ControlSlot, ControlSlots } from '../../pipeline/access/control-slot.js';
 import type { RuleEntry } from '../../pipeline/exchange/exchange.js';
 import type { FilterServices } from '../../pipeline/filters/compile-filters.js';
+import type { Candidate } from '../../pipeline/routing/candidate.js';
 import type { GuardMerger } from '../../pipeline/routing/guard-readings.js';
+import {
+  type BorrowedControl,
+  REMOVE_PROXY_HEADERS,
+  withBorrowedControls,
+  withBorrowedFilters,
+} from './borrowed-steps.js';
 import { guardsOf } from './rule-compiler.js';
 
-/**
- * Compiles the steps of a rule again, with the access controls and external authorization of other rules. Only a path that is
- * spelled to miss a guarded rule needs that, so the result is not kept.
- */
+interface Merge {
+  readonly entry: RuleEntry | undefined;
+  /** The controls on whose content the result depends. One may be replaced without its rule. */
+  readonly inputs: ReadonlyMap<ControlSlot, CompiledControl | undefined>;
+}
+
+type Match = Candidate<RuleEntry>;
+
+/** Compiles the steps of a rule again, with the access controls and external authorization of other rules. */
 export function guardMerger(
   controls: Pick<AccessControls, 'slotsFor'>,
   services: FilterServices,
 ): GuardMerger {
-  const merge: GuardMerger = ({ rule: entry, source: { rule } }, others) => {
+  const merge = (found: Match, others: readonly Match[]): Merge => {
     const slots = controls.slotsFor();
-    const merged = mergeGuards(rule, others, (key) => slots.slotOf(key).control?.editedHeaders);
-    if (!merged) return undefined;
-    if (merged === rule) return entry;
-    if (editsCheckedHeader(entry, merged.filters.slice(rule.filters.length))) return undefined;
-    const steps = compileSteps(merged, slots, services);
-    return { ...entry, ...steps, guards: guardsOf(merged, steps.guards) };
+    const inputs = new Map<ControlSlot, CompiledControl | undefined>();
+    const merged = borrowGuards(
+      found.source.rule,
+      [...new Set(others.map(({ source }) => source.rule))],
+      (key) => {
+        const slot = slots.slotOf(key);
+        inputs.set(slot, slot.control);
+        return slot.control?.editedHeaders;
+      },
+    );
+    return { entry: merged && compileMerged(merged, found, others, { slots, services }), inputs };
   };
   // A regular expression can take all requests of a guarded prefix, so the usual case of one other rule is compiled once.
-  const mergedWith = perObject((_entry: RuleEntry) => new WeakMap<HttpRule, RuleEntry | undefined>());
+  const mergedWith = perObject((_entry: RuleEntry) => new WeakMap<HttpRule, Merge>());
   return (found, others) => {
-    const [other] = others;
-    if (!other || others.length > 1) return merge(found, others);
-    const known = mergedWith(found.rule);
-    if (!known.has(other)) known.set(other, merge(found, others));
-    return known.get(other);
+    const other = others[0]?.source.rule;
+    if (!other || others.some(({ source }) => source.rule !== other)) return merge(found, others).entry;
+    const merges = mergedWith(found.rule);
+    let known = merges.get(other);
+    if (!known || known.inputs.entries().some(([slot, control]) => slot.control !== control))
+      merges.set(other, (known = merge(found, others)));
+    return known.entry;
+  };
+}
+
+function compileMerged(
+  merged: HttpRule,
+  { rule: entry, source: { rule } }: Match,
+  others: readonly Match[],
+  { slots, services }: { readonly slots: ControlSlots; readonly services: FilterServices },
+): RuleEntry | undefined {
+  if (merged === rule) return entry;
+  const filters = merged.filters.slice(rule.filters.length);
+  if (editsCheckedHeader(entry, filters)) return undefined;
+  const borrowed = new Map<string, BorrowedControl>();
+  for (const {
+    source,
+    rule: { backends },
+  } of others)
+    for (const step of controlsOf(stepsOf(source.rule)))
+      if (rule.accessControls?.includes(step.key) !== true) borrowed.set(step.key, { step, backends });
+  const steps = compileSteps(
+    merged,
+    withBorrowedControls(slots, borrowed),
+    withBorrowedFilters(services, filters),
+  );
+  const hasSnippet = borrowed.values().some(({ step }) => step.role === 'router');
+  return {
+    ...entry,
+    ...steps,
+    ...(hasSnippet && { requestSteps: [...steps.requestSteps, REMOVE_PROXY_HEADERS] }),
+    guards: guardsOf(merged, steps.guards),
   };
 }
 

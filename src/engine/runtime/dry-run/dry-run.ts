@@ -5,7 +5,7 @@
 import type { RequestFault } from '../../../shared/causes/message-causes.js';
 import type { HttpRoute, HttpRule } from '../../../shared/ir/http.js';
 import type { Listener } from '../../../shared/ir/listener.js';
-import { mergeGuards } from '../../../shared/ir/merge-guards.js';
+import { borrowGuards } from '../../../shared/ir/borrow-guards.js';
 import type { ProxyConfiguration } from '../../../shared/ir/proxy-configuration.js';
 import type { Upstream } from '../../../shared/ir/upstream.js';
 import { COUNTERS_LENGTH } from '../../../shared/telemetry/engine-counters.js';
@@ -158,9 +158,9 @@ export class DryRun {
     const { found, closed } = match;
     if (closed) return { ...closed.source, guarded: closed.source.rule, others: [], replaces: found.source };
     const others = [...new Map(match.others.map(({ rule, source }) => [rule, source])).values()];
-    const guarded = mergeGuards(
+    const guarded = borrowGuards(
       found.source.rule,
-      others.map(({ rule }) => rule),
+      match.others.map(({ source }) => source.rule),
       (control) => this.#slots.slotOf(control).control?.editedHeaders,
     );
     return { ...found.source, guarded: guarded ?? found.source.rule, others, replaces: undefined };

@@ -168,9 +168,15 @@ export class SnippetControl {
     const { identity } = server;
     if (state.finishedServers.includes(identity)) return undefined;
     state.finishedServers.push(identity);
-    const { uri } = state;
+    const { uri, target, exchange } = state;
     if (this.#run(server.body, server, state).reply) return RESPONDED;
-    return state.uri === uri ? undefined : this.#reroute(state);
+    if (state.uri === uri) return undefined;
+    if (exchange.isBorrowed !== true) return this.#reroute(state);
+    // The backend gets the path as it was, so the location of that path decides.
+    exchange.request.path = target;
+    state.forgetTarget();
+    state.readTarget();
+    return undefined;
   }
 
   #runLocations(server: SelectedServer, state: SnippetState): StepOutcome {
@@ -180,7 +186,8 @@ export class SnippetControl {
         return refuse(state, 'snippet-denied', 'the location is internal', { status: 404 });
       const { reply, needsRouting, settings } = this.#run(block, server, state);
       if (reply) return RESPONDED;
-      const outcome = needsRouting ? this.#reroute(state) : this.#checkAccess(block, settings, state);
+      const isRerouted = needsRouting && state.exchange.isBorrowed !== true;
+      const outcome = isRerouted ? this.#reroute(state) : this.#checkAccess(block, settings, state);
       if (outcome !== undefined) return outcome;
     }
   }

@@ -65,7 +65,7 @@ export interface RequestTarget {
   readonly isRewritten: boolean;
 }
 
-const RUN = new Slot<SnippetRun>();
+export const SNIPPET_RUN = new Slot<SnippetRun>();
 
 /** The part of a program that has a pattern, such as a condition. The compiled pattern lives as long as that part. */
 type PatternOwner = object;
@@ -91,10 +91,10 @@ export class SnippetRun {
   }
 
   static of(exchange: SnippetExchange): SnippetRun {
-    let run = RUN.get(exchange);
+    let run = SNIPPET_RUN.get(exchange);
     if (!run) {
       run = new SnippetRun(exchange);
-      RUN.set(exchange, run);
+      SNIPPET_RUN.set(exchange, run);
     }
     return run;
   }
@@ -104,12 +104,7 @@ export class SnippetRun {
     const start = key.indexOf('/') + 1;
     const end = key.indexOf('/', start);
     const namespace = start === 0 ? '' : key.slice(start, end < 0 ? undefined : end);
-    const level = this.exchange.credentials?.level ?? 'route';
-    let state = this.states.find((one) => one.namespace === namespace && one.level === level);
-    if (!state) {
-      state = new SnippetState(this, namespace, level);
-      this.states.push(state);
-    }
+    const state = this.#stateIn(namespace, this.exchange.credentials?.level ?? 'route');
     state.readTarget();
     // An earlier snippet of the namespace has left its copy of the headers, which an Early step has edited since.
     const { request } = this.exchange;
@@ -117,6 +112,23 @@ export class SnippetRun {
     if (history && history.earlyUndos !== state.earlyEdits) {
       if (history.earlyUndos.length > 0) state.requestFields = request.fields;
       state.earlyEdits = history.earlyUndos;
+    }
+    return state;
+  }
+
+  /** Copies the variables of another run that this one has not set. */
+  adoptVariables({ states }: SnippetRun): void {
+    for (const { namespace, level, variables } of states) {
+      const own = this.#stateIn(namespace, level).variables;
+      for (const [name, value] of variables) if (!own.has(name)) own.set(name, value);
+    }
+  }
+
+  #stateIn(namespace: string, level: TrustLevel): SnippetState {
+    let state = this.states.find((one) => one.namespace === namespace && one.level === level);
+    if (!state) {
+      state = new SnippetState(this, namespace, level);
+      this.states.push(state);
     }
     return state;
   }

@@ -75,6 +75,15 @@ export function decodedPath(path: string): string {
   });
 }
 
+/** Letters outside ASCII are decoded, because ASP.NET and Windows ignore their case too. */
+export function foldCase(path: string): string {
+  const lower = path.toLowerCase();
+  if (!lower.includes('%')) return lower;
+  return lower.replace(/(?:%[89a-f][\da-f])+/g, (escapes) =>
+    Buffer.from(escapes.replaceAll('%', ''), 'hex').toString().toUpperCase().toLowerCase(),
+  );
+}
+
 /** The path by which nginx selects a location. Characters that a path cannot hold literally stay escaped. */
 export function nginxPathOf(path: string): string {
   const decoded = path.replace(/%(?:2[146-9a-cf]|3[abd]|40)/gi, (escape) => decodeURIComponent(escape));

@@ -31,6 +31,21 @@ describe('diff, for the guards of other readings of a path', () => {
     expect(pathsOf('unprotected', site([ADMIN, REST]), site([ADMIN, SCRIPTS, REST]))).to.deep.equal([]);
   });
 
+  it('reports a pattern that names the prefix as opening it', () => {
+    const login = rule('login', '/(admin|shop)/login', 'RegularExpression');
+    expect(pathsOf('unprotected', site([ADMIN, REST]), site([ADMIN, login, REST]))).to.deep.equal([
+      '~/(admin|shop)/login',
+    ]);
+  });
+
+  it('finds such an exception where no sample of the pattern has the prefix', () => {
+    const api = rule('admin', '/api/v2');
+    const login = rule('login', '/api/v[0-9]+/login', 'RegularExpression');
+    expect(pathsOf('unprotected', site([api, REST]), site([api, login, REST]))).to.deep.equal([
+      '~/api/v[0-9]+/login',
+    ]);
+  });
+
   it('reports a rule that takes a similar path away from the guards of another', () => {
     const [without, withRule] = [site([ADMIN, REST]), site([ADMIN, rule('upper', '/Admin'), REST])];
     expect(pathsOf('unprotected', without, withRule)).to.include('/Admin');

@@ -64,7 +64,7 @@ describe('SimilarPaths', () => {
         if (!own) return;
         const guardsOf = (all: readonly Rule[]) =>
           new Set([own.rule, ...all].flatMap((one) => one.guard ?? []));
-        const found = SimilarPaths.of([candidates])?.match(request, own) ?? [];
+        const found = SimilarPaths.of([candidates])?.match(request, own).guards ?? [];
         const expected = given.filter((one) => expressMatches(one, path) && rankOf(one) > rankOf(own.rule));
         expect(guardsOf(found.map((one) => one.rule))).to.deep.equal(guardsOf(expected));
       }),
@@ -88,7 +88,7 @@ describe('SimilarPaths', () => {
       { type: 'exact', value: '/a/b', guard: 'office' },
     ]);
     const found = SimilarPaths.of([[first!], [own!], [last!]])?.match(requestOf({ target: '/A/b' }), own);
-    expect(found).to.deep.equal([first]);
+    expect(found?.guards).to.deep.equal([first]);
   });
 
   it('finds a literal start that every match has', async () => {

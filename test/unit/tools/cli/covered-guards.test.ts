@@ -18,6 +18,14 @@ const rule = (type: string, value: string, filters: readonly object[] = []) => (
   backendRefs: [{ name: 'app', port: 80 }],
 });
 
+function validate(rules: readonly object[]) {
+  const objects = [
+    k8s.service('shop/app'),
+    k8s.manifest('HTTPRoute', 'shop/web', { parentRefs: [{ name: 'edge' }], rules }),
+  ];
+  return validateCommand(['-'], { standardInput: Buffer.from(k8s.yamlOf(objects)) });
+}
+
 describe('validate, with a regular expression beside a guarded prefix', () => {
   for (const [title, filters, expressions, warns] of [
     ['a rewrite precedes ExternalAuth', [STRIP, AUTH], ['/.*\\.js'], true],
@@ -30,11 +38,23 @@ describe('validate, with a regular expression beside a guarded prefix', () => {
         rule('PathPrefix', '/app', filters),
         ...expressions.map((one) => rule('RegularExpression', one)),
       ];
-      const objects = [
-        k8s.service('shop/app'),
-        k8s.manifest('HTTPRoute', 'shop/web', { parentRefs: [{ name: 'edge' }], rules }),
-      ];
-      const { text, exitCode } = validateCommand(['-'], { standardInput: Buffer.from(k8s.yamlOf(objects)) });
+      const { text, exitCode } = validate(rules);
       expect([/warning: .*under \/app .*get 400/.test(text), exitCode], text).to.deep.equal([warns, 0]);
+    });
+
+  for (const [prefix, expression, example, method] of [
+    ['/api/v1', '/api/v[0-9]+/login', '/api/v1/login'],
+    ['/de', '/(en|de)/login', '/de/login'],
+    ['/shop/admin', '/.*/admin/.*\\.css', '/shop/admin/x.css'],
+    ['/api', '/.*', '/api/x', 'OPTIONS'],
+    ['/admin', '/.*\\.php'],
+    ['/admin', '/admin/login'],
+    ['/', '/.*\\.css'],
+  ] as const)
+    it(`${example ? 'notes' : 'does not note'} ${expression} as an exception to ${prefix}`, () => {
+      const matches = [{ path: { type: 'RegularExpression', value: expression }, method }];
+      const { text, exitCode } = validate([rule('PathPrefix', prefix, [AUTH]), { ...rule('', ''), matches }]);
+      const notes = [...text.matchAll(/note: .*rules\[0\] does not protect .*such as (\S+),/g)];
+      expect([notes.map((note) => note[1]), exitCode], text).to.deep.equal([example ? [example] : [], 0]);
     });
 });

@@ -1,0 +1,100 @@
+/** Compiles the guards that a request takes over from a rule with a similar path, so that they run in its `Trial`. */
+import type { HttpFilter } from '../../../shared/ir/http-filter.js';
+import type { RuleControl } from '../../../shared/ir/request-order.js';
+import { perObject } from '../../../shared/util/lazy.js';
+import { overriding } from '../../../shared/util/overriding.js';
+import type { CompiledControl } from '../../pipeline/access/compiled-control.js';
+import type { ControlSlot, ControlSlots } from '../../pipeline/access/control-slot.js';
+import type { RequestStep, RuleEntry } from '../../pipeline/exchange/exchange.js';
+import { CONTINUE } from '../../pipeline/exchange/steps/step-outcome.js';
+import type { FilterServices } from '../../pipeline/filters/compile-filters.js';
+import { setProxyHeaders } from '../../scripting/snippets/header-edits.js';
+import { failingClosed } from '../../scripting/snippets/snippet-control.js';
+import { SNIPPET_RUN } from '../../scripting/snippets/snippet-state.js';
+import { Trial } from './trial.js';
+
+export interface BorrowedControl {
+  readonly step: RuleControl;
+  /** Those of the control's own rule, among which a filter may choose. */
+  readonly backends: RuleEntry['backends'];
+}
+
+/** @param borrowed by key. */
+export function withBorrowedControls(
+  slots: ControlSlots,
+  borrowed: ReadonlyMap<string, BorrowedControl>,
+): ControlSlots {
+  // A login still has to renew its session cookie.
+  const editsResponse = (key: string): boolean => {
+    const step = borrowed.get(key)?.step;
+    return !step || !isScript(step);
+  };
+  return {
+    ...slots,
+    slotOf: (key) => {
+      const control = borrowed.get(key);
+      return control ? borrowedSlot(slots.slotOf(key), control) : slots.slotOf(key);
+    },
+    responseStepsOf: (key) => (editsResponse(key) ? slots.responseStepsOf(key) : []),
+    receiveStepsOf: (key) => (editsResponse(key) ? slots.receiveStepsOf(key) : []),
+  };
+}
+
+export function withBorrowedFilters(
+  services: FilterServices,
+  borrowed: readonly HttpFilter[],
+): FilterServices {
+  return {
+    ...services,
+    wrapAuthorization: (filter, step) =>
+      borrowed.includes(filter) ? { run: (exchange) => Trial.of(exchange).run(step) } : step,
+  };
+}
+
+/** The last step of a rule with borrowed snippets, because `proxy_set_header` follows the logins that read those headers. */
+export const REMOVE_PROXY_HEADERS: RequestStep = {
+  run: (exchange) =>
+    Trial.of(exchange).runOnCopy({
+      run: (view) =>
+        failingClosed(view, () => {
+          for (const { settings, state } of SNIPPET_RUN.get(view)?.selected.values() ?? [])
+            setProxyHeaders(view.request, settings.proxyHeaders ?? [], state);
+          return CONTINUE;
+        }),
+    }),
+};
+
+/** Filters, snippets and the other controls that both check and edit. They are synchronous. */
+function isScript({ role }: RuleControl): boolean {
+  return role === 'guard' || role === 'router';
+}
+
+function borrowedSlot(slot: ControlSlot, { step, backends }: BorrowedControl): ControlSlot {
+  if (step.role === 'limit') return borrowedLimit(slot);
+  const run: RequestStep['run'] = (exchange) => {
+    const trial = Trial.of(exchange);
+    return isScript(step) ? trial.runScript(slot, backends) : trial.run(slot);
+  };
+  return overriding(slot, { run });
+}
+
+/** A rate limit may count by a header that a borrowed login has set. */
+function borrowedLimit(slot: ControlSlot): ControlSlot {
+  const viewOf = perObject((control: CompiledControl) =>
+    overriding(control, {
+      admitBy: (exchange, request, others) =>
+        control.admitBy?.(exchange, Trial.of(exchange).withHeaderEdits(request), others) ??
+        slot.run(exchange),
+    }),
+  );
+  const runLimit: ControlSlot['runLimit'] = (exchange, others) =>
+    (slot.control && viewOf(slot.control).admitBy?.(exchange, exchange.request, others)) ??
+    slot.run(exchange);
+  return overriding(slot, {
+    get control() {
+      return slot.control && viewOf(slot.control);
+    },
+    run: (exchange) => runLimit(exchange, undefined),
+    runLimit,
+  });
+}

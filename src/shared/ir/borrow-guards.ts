@@ -1,0 +1,44 @@
+/** Which guards of a rule apply to the requests of another rule with a similar path. */
+import { perObject } from '../util/lazy.js';
+import type { HttpRule } from './http.js';
+import { mergeGuards, pathsOf } from './merge-guards.js';
+import { isControl, isTricksterFilter, restricts, type RuleControl } from './request-order.js';
+
+/**
+ * Returns `rule` with those guards of `others` that can refuse a request, or undefined if they cannot apply.
+ *
+ * @param editedBy the headers that a control changes, or undefined if they are unknown.
+ */
+export function borrowGuards(
+  rule: HttpRule,
+  others: readonly HttpRule[],
+  editedBy: (key: string) => readonly string[] | undefined,
+): HttpRule | undefined {
+  const refusesNothing = (step: RuleControl): boolean =>
+    step.isDetecting === true || (isTricksterFilter(step) && editedBy(step.key)?.length === 0);
+  const lenders = others.map((other) => without(other, refusesNothing));
+  return mergeGuards(rule, lenders, editedBy);
+}
+
+/** A rule as a regular expression takes it over: limits do not decide who may enter. */
+export const withoutLimits = perObject((rule: HttpRule): HttpRule =>
+  without(rule, ({ role, key }) => role === 'limit' || key.startsWith('body-limit/')),
+);
+
+/** Names each guard of a rule once. */
+export const guardNamesOf = perObject((rule: HttpRule): readonly string[] => {
+  const names = pathsOf(rule).flatMap((steps) =>
+    steps.flatMap((step) => {
+      if (step.type === 'control') return restricts(step) && step.isDetecting !== true ? step.key : [];
+      return step.type === 'external-auth' ? JSON.stringify(step) : [];
+    }),
+  );
+  const isClosed = rule.refusal !== undefined || rule.backends.length === 0;
+  return [...new Set(isClosed ? [...names, 'closed'] : names)];
+});
+
+function without(rule: HttpRule, isOmitted: (step: RuleControl) => boolean): HttpRule {
+  const { steps: all = [] } = rule;
+  const steps = all.filter((step) => !isControl(step) || !isOmitted(step));
+  return steps.length === all.length ? rule : { ...rule, steps };
+}

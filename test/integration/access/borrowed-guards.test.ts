@@ -1,0 +1,216 @@
+import { expect } from 'chai';
+
+import { AccessFixture, BASIC, passwordOf } from '../../support/access/access-fixture.js';
+
+const at = (value: string, type = 'PathPrefix') => ({ matches: [{ path: { type, value } }] });
+const to = (...names: string[]) => ({ backendRefs: names.map((name) => ({ name, port: 80 })) });
+const uses = (name: string) => ({
+  type: 'ExtensionRef',
+  extensionRef: { group: 'trickstercache.org', kind: 'TricksterFilter', name },
+});
+const setting = (name: string, value: string) => ({
+  type: 'RequestHeaderModifier',
+  requestHeaderModifier: { set: [{ name, value }] },
+});
+const STRIP = {
+  type: 'URLRewrite',
+  urlRewrite: { path: { type: 'ReplacePrefixMatch', replacePrefixMatch: '/' } },
+};
+const AUTH = {
+  type: 'ExternalAuth',
+  externalAuth: {
+    protocol: 'HTTP',
+    backendRef: { name: 'auth', port: 80 },
+    http: { allowedResponseHeaders: ['X-Key'] },
+  },
+};
+
+/** Each is similar to `/api/x` in another way. */
+const PATHS = ['/API/x', '/api%2Fx', '/api/main.js'];
+
+describe('the guards of a rule with a similar path', function () {
+  this.timeout(60_000);
+  const fixture = new AccessFixture();
+  /** `/api` goes to the Service `api`, and everything else to `app`. */
+  const site = (name: string, first: object, policy?: object, others: object = {}): void => {
+    fixture.route(name, [
+      { name: 'api', ...at('/api'), ...to('api'), ...first },
+      { name: 'scripts', ...at('/.*\\.js', 'RegularExpression'), ...others },
+      others,
+    ]);
+    if (policy) fixture.traffic(`${name}/api`, policy);
+  };
+  const filter = (name: string, body: string): object => {
+    fixture.filter(name, `export function onRequest(request) { const { headers, url } = request; ${body} }`);
+    return uses(name);
+  };
+  const snippet = (locationSnippet: string, server?: string) => ({
+    nginx: { locationSnippet, ...(server !== undefined && { serverSnippets: [{ snippet: server }] }) },
+  });
+
+  for (const name of ['api', 'next', 'app'])
+    fixture.service(name, ({ url, headers }, response) =>
+      response.end(`${name} ${url} ${String(headers['x-key'] ?? headers['x_key'] ?? '-')}`),
+    );
+  fixture.service('auth', ({ headers }, response) =>
+    response.writeHead(headers.authorization ? 200 : 401, { 'x-key': 'secret' }).end(),
+  );
+
+  const setKey = filter('key', `headers.set('x-key', 'secret'); url.pathname = '/index.html';`);
+  const SETTERS = {
+    filter: [{ filters: [setKey] }],
+    input: [{}, snippet('more_set_input_headers "X-Key: secret";')],
+    proxy: [{}, snippet('proxy_set_header X-Key secret;')],
+    login: [{}, { authentication: { basic: { ...BASIC, userHeader: 'X-Key' } } }],
+    service: [{ filters: [AUTH] }],
+  } as const;
+  for (const [name, [rule, policy]] of Object.entries(SETTERS)) site(name, rule, policy);
+  site('own', { filters: [setKey] }, undefined, { filters: [setting('X-Key', 'own')] });
+  site(
+    'shared',
+    {},
+    {
+      ...SETTERS.login[1],
+      targetRefs: ['api', 'scripts'].map((sectionName) => ({
+        kind: 'HTTPRoute',
+        name: 'shared',
+        sectionName,
+      })),
+    },
+  );
+
+  fixture.filter('label', `export function onResponse({ headers }) { headers.set('x-label', 'api'); }`);
+  site('label', { filters: [STRIP, uses('label')] });
+  fixture.filter(
+    'both',
+    `export function onRequest() {} export function onResponse({ headers }) { headers.set('x-label', 'api'); }`,
+  );
+  site('both', { filters: [uses('both')] });
+  site('split', { filters: [filter('split', `request.backend = 'next';`)], ...to('api', 'next') });
+  site('fallback', {}, snippet('rewrite ^ /index.html break; add_header X-Label api;'));
+  site('rerouted', {}, snippet('rewrite ^ /index.html last;'));
+  site('server', {}, snippet('set $a 1;', 'rewrite ^ /index.html;'));
+
+  const staffOnly = filter(
+    'staff',
+    `if (headers.get('x-role') !== 'staff') return new Response('', { status: 403 });`,
+  );
+  const role = filter('role', `headers.set('x-role', url.search === '?staff' ? 'staff' : 'guest');`);
+  const unless = (refusal: string) => `if ($args != staff) { ${refusal} }`;
+  const REFUSERS = {
+    chain: [403, { filters: [role, staffOnly] }],
+    returning: [403, {}, snippet(unless('return 403;'))],
+    redirecting: [302, {}, snippet(unless('return 302 /login;'))],
+    variable: [403, {}, snippet('if ($args = banned) { set $blocked 1; } if ($blocked) { return 403; }')],
+    https: [301, {}, snippet(unless('return 301 https://$host$request_uri;'))],
+    challenge: [
+      302,
+      {
+        filters: [
+          filter(
+            'challenge',
+            `if (!url.search) return new Response('', { status: 302, headers: { location: url.pathname, 'set-cookie': 'a=1' } });`,
+          ),
+        ],
+      },
+    ],
+  } as const;
+  for (const [name, [, rule, policy]] of Object.entries(REFUSERS)) site(name, rule, policy);
+  fixture.traffic('variable', snippet('set $blocked 1; if ($args = staff) { set $blocked 0; }'));
+  site('denied', {}, snippet('rewrite ^ /index.html last; deny all;'));
+  site('cleanup', {}, snippet('if ($args) { return 301 $uri; } return 403;'));
+  site(
+    'subrequest',
+    {},
+    snippet('auth_request /check;', 'location = /check { proxy_pass http://auth.shop.svc; }'),
+  );
+  site('slash', at('/docs', 'Exact'), snippet('return 301 /docs/;'));
+
+  site('limited', {}, { rateLimits: [{ limit: 1, window: '24h' }], requestBody: { maxSize: '1Ki' } });
+  site(
+    'personal',
+    {},
+    { ...SETTERS.login[1], rateLimits: [{ keys: ['header:X-Key'], limit: 1, window: '24h' }] },
+  );
+  site('detected', { filters: [STRIP] }, { ipACL: { mode: 'detect', allow: ['192.0.2.0/24'] } });
+
+  before(() => fixture.start(1, { defaults: { filters: true } }));
+  after(() => fixture.stop());
+
+  const send = (name: string, path: string, headers: Record<string, string> = {}) =>
+    fixture.send({ host: `${name}.test`, path, headers });
+  const statusesOf = async (name: string, paths: readonly string[], headers?: Record<string, string>) => {
+    const statuses = [];
+    for (const path of paths) statuses.push((await send(name, path, headers)).status);
+    return statuses;
+  };
+
+  for (const name of Object.keys(SETTERS))
+    it(`${name}: give the other backend neither their header nor a forged one`, async () => {
+      expect((await send(name, '/api/x', passwordOf('ann'))).body).to.match(/^api \S+ (secret|ann)$/);
+      for (const path of PATHS)
+        for (const forged of [{}, { 'x-key': 'forged' }, { x_key: 'forged' }])
+          expect((await send(name, path, { ...passwordOf('ann'), ...forged })).body).to.equal(
+            `app ${path} -`,
+          );
+      expect((await send(name, '/other', { 'x-key': 'kept' })).body).to.equal('app /other kept');
+    });
+
+  it("leave a header that the request's own rule or login sets", async () => {
+    for (const path of PATHS) expect((await send('own', path)).body).to.equal(`app ${path} own`);
+    expect((await send('shared', '/api/main.js', passwordOf('ann'))).body).to.equal('app /api/main.js ann');
+  });
+
+  for (const name of ['label', 'both', 'split', 'fallback', 'rerouted', 'server'])
+    it(`${name}: change neither the path, the backend nor the response`, async () => {
+      const own = await send(name, '/api/x');
+      expect([own.body, own.headers['x-label']]).not.to.deep.equal(['api /api/x -', undefined]);
+      for (const path of PATHS) {
+        const { body, headers } = await send(name, path);
+        expect([body, headers['x-label']]).to.deep.equal([`app ${path} -`, undefined]);
+      }
+    });
+
+  for (const [name, [status]] of Object.entries(REFUSERS))
+    it(`${name}: refuse the requests that they refuse on their own path`, async () => {
+      for (const path of ['/api/x', ...PATHS])
+        expect(await statusesOf(name, [path, `${path}?staff`], { 'x-role': 'staff' }), path).to.deep.equal([
+          status,
+          200,
+        ]);
+    });
+
+  for (const name of ['login', 'service', 'subrequest'])
+    it(`${name}: require credentials`, async () => {
+      expect(await statusesOf(name, PATHS)).to.deep.equal([401, 401, 401]);
+      expect(await statusesOf(name, PATHS, passwordOf('ann'))).to.deep.equal([200, 200, 200]);
+    });
+
+  it('apply an address list that follows a rewrite', async () => {
+    expect(await statusesOf('denied', PATHS)).to.deep.equal([403, 403, 403]);
+  });
+
+  it("skip a redirect to the request's own path only if it would loop", async () => {
+    expect(await statusesOf('slash', ['/docs', '/docs/', '/docs/?page=2'])).to.deep.equal([301, 200, 200]);
+    expect(await statusesOf('cleanup', ['/api/main.js', '/api/main.js?a'])).to.deep.equal([403, 403]);
+  });
+
+  it('limit other spellings, but not the requests that a pattern takes', async () => {
+    const upload = async (path: string) =>
+      (await fixture.send({ host: 'limited.test', path, method: 'POST', body: 'x'.repeat(2000) })).status;
+    expect([await upload('/api/a.js'), await upload('/API/a.js')]).to.deep.equal([200, 200]);
+    expect(await statusesOf('limited', ['/api/x', '/API/x', '/api%2Fx', '/api/a.js'])).to.deep.equal([
+      200, 429, 429, 200,
+    ]);
+    expect(await upload('/API/x')).to.be.oneOf([413, 429]);
+  });
+
+  it("count each user of their login in that user's limit", async () => {
+    for (const user of ['ann', 'bob'])
+      expect(await statusesOf('personal', ['/api/x', '/API/x'], passwordOf(user))).to.deep.equal([200, 429]);
+  });
+
+  it('do not include a control in detect mode', async () => {
+    expect((await send('detected', '/api/..%2Fx')).body).to.equal('api /..%2Fx -');
+  });
+});
