@@ -81,6 +81,13 @@ describe('the verdict of migrate --report', function () {
       .and.contain('enable-cors"] is ignored');
   });
 
+  it('names a protected path whose other spellings are open in ingress-nginx', async () => {
+    const office = { annotations: { 'allowlist-source-range': '192.0.2.0/24' } };
+    expect(await report([{}, office])).to.match(/i1 +differs .*also protects spellings with another case/);
+    for (const root of [office, { annotations: { 'use-regex': 'true' } }])
+      expect(await report([root, office])).to.contain('2 unchanged');
+  });
+
   it('names the younger of a canary and an ordinary Ingress that share a Service', async () => {
     const path = { path: '/', backend: { service: { name: 'next', port: { number: 80 } } } };
     const reportOf = (year: number) =>

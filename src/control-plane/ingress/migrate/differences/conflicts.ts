@@ -72,6 +72,7 @@ export function hostConflicts(hosts: IngressesByHost): readonly Difference[] {
     ...disagreements(OF_HOST, members, `host ${host || '*'}`),
     ...ofRegexHost(host, members),
     ...ofUnmatchedPaths(host, members),
+    ...ofProtectedPaths(host, members),
   ]);
 }
 
@@ -146,8 +147,7 @@ function pathsOn(host: string, { hosts }: ClaimedIngress): ClaimedIngress['hosts
  * hides some other locations.
  */
 function ofRegexHost(host: string, members: readonly ClaimedIngress[]): readonly Difference[] {
-  if (!members.some((one) => pathsOn(host, one).some(({ path }) => wantsRegex(path, one.features.paths))))
-    return [];
+  if (!hasRegex(host, members)) return [];
   const unreachable = 'is served, but is unreachable in ingress-nginx beside regular expressions';
   return members.flatMap((member) => [
     ...pathsOn(host, member).flatMap(({ path, pathType, field }) => {
@@ -164,6 +164,37 @@ function ofRegexHost(host: string, members: readonly ClaimedIngress[]): readonly
       ? [differs(member, 'A prefix location of server-snippet', unreachable)]
       : []),
   ]);
+}
+
+function hasRegex(host: string, members: readonly ClaimedIngress[]): boolean {
+  return members.some((one) => pathsOn(host, one).some(({ path }) => wantsRegex(path, one.features.paths)));
+}
+
+const ACCESS_ANNOTATIONS = [
+  'auth-secret',
+  'auth-url',
+  'allowlist-source-range',
+  'whitelist-source-range',
+  'denylist-source-range',
+];
+
+/** ingress-nginx leaves `/Admin` to the Ingress of `/`, unless the host has regular expressions, which ignore case. */
+function ofProtectedPaths(host: string, members: readonly ClaimedIngress[]): readonly Difference[] {
+  if (members.length < 2 || hasRegex(host, members)) return [];
+  const message =
+    'also protects spellings with another case or final slash, which ingress-nginx leaves to a shorter path';
+  return members.flatMap((member) => {
+    const guards = ACCESS_ANNOTATIONS.filter((name) => annotationOf(member, name) !== '');
+    if (guards.length === 0) return [];
+    const open = members
+      .filter((other) => guards.some((name) => annotationOf(other, name) !== annotationOf(member, name)))
+      .flatMap((other) => pathsOn(host, other).filter(({ pathType }) => pathType !== 'Exact'));
+    return pathsOn(host, member)
+      .filter(({ path }) =>
+        open.some((other) => path.length > other.path.length && path.startsWith(other.path)),
+      )
+      .map(({ field }) => differs(member, field, message));
+  });
 }
 
 function ofUnmatchedPaths(host: string, members: readonly ClaimedIngress[]): readonly Difference[] {
