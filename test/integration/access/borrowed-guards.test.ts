@@ -65,6 +65,7 @@ describe('the guards of a rule with a similar path', function () {
     service: [{ filters: [AUTH] }],
   } as const;
   for (const [name, [rule, policy]] of Object.entries(SETTERS)) site(name, rule, policy);
+  site('twice', { filters: [AUTH] }, undefined, { filters: [AUTH] });
   site('own', { filters: [setKey] }, undefined, { filters: [setting('X-Key', 'own')] });
   site(
     'shared',
@@ -158,6 +159,8 @@ describe('the guards of a rule with a similar path', function () {
 
   it("leave a header that the request's own rule or login sets", async () => {
     for (const path of PATHS) expect((await send('own', path)).body).to.equal(`app ${path} own`);
+    for (const path of PATHS)
+      expect((await send('twice', path, passwordOf('ann'))).body).to.equal(`app ${path} secret`);
     expect((await send('shared', '/api/main.js', passwordOf('ann'))).body).to.equal('app /api/main.js ann');
   });
 

@@ -66,7 +66,8 @@ function compileMerged(
   { slots, services }: { readonly slots: ControlSlots; readonly services: FilterServices },
 ): RuleEntry | undefined {
   if (merged === rule) return entry;
-  const filters = merged.filters.slice(rule.filters.length);
+  // Equal filters are one object, so only a copy tells a borrowed filter from the rule's own.
+  const filters = merged.filters.slice(rule.filters.length).map((filter) => ({ ...filter }));
   if (editsCheckedHeader(entry, filters)) return undefined;
   const borrowed = new Map<string, BorrowedControl>();
   for (const {
@@ -76,7 +77,7 @@ function compileMerged(
     for (const step of controlsOf(stepsOf(source.rule)))
       if (rule.accessControls?.includes(step.key) !== true) borrowed.set(step.key, { step, backends });
   const steps = compileSteps(
-    merged,
+    { ...merged, filters: [...rule.filters, ...filters] },
     withBorrowedControls(slots, borrowed),
     withBorrowedFilters(services, filters),
   );
