@@ -2127,9 +2127,10 @@ spec:
                       description: Whether the client's trace is continued. Defaults to true.
                       type: boolean
                 phase:
-                  description: When the policy's filters, requestRewriter and proxy_set_header run. Early runs them before the
-                    rule's filters, so ExternalAuth checks their edits. Late runs them after the rule's last
-                    ExternalAuth, so they see its identity.
+                  description: When the policy's filters, requestRewriter and proxy_set_header run. Early runs them after the
+                    logins of the policy's owner, so ExternalAuth checks their edits. Late runs them after
+                    ExternalAuth, so they see its identity. Defaults to Late, but a rule with ExternalAuth
+                    requires the choice.
                   type: string
                   enum:
                     - Early

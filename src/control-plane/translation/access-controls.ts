@@ -40,6 +40,7 @@ import { FILTERS_DISABLED } from '../graph/conditions/trickster-filter.js';
 import type { FilterNode } from '../graph/nodes/http-rule.js';
 import { type AttachedControl, type OrderProblem, setsProxyHeaders, stepProblems } from './order-problems.js';
 import { filterTypesOf } from './filters.js';
+import { inTurnOrder, type PolicyStep } from './turn-order.js';
 import { orderSteps } from '../../shared/ir/order-steps.js';
 
 export interface GuardedRules {
@@ -162,12 +163,13 @@ function selectControls(rule: HttpRule, sources: RuleSources): SelectedControls 
   const skipped = skipsLogin || isChallenge ? classControls.filter(authenticates) : [];
   // A redirect may lead to HTTPS, and the password would be sent in clear text first.
   const asLogin = (step: RuleControl): RuleControl => (isRedirect ? { ...step, isHttpsOnly: true } : step);
-  const running = classControls
+  const ofClass = classControls
     .filter((one) => stages.includes(one.stage) && !skipped.includes(one))
     .map((one) => (authenticates(one) ? asLogin(one) : one));
   const controls: AttachedControl[] = [];
+  const ofPolicies: PolicyStep[] = [];
   for (const stage of stages)
-    for (const policy of stage === 'access' ? withSnippetsLast(policies) : policies) {
+    for (const policy of policies) {
       const all = toPolicyControls(policy, { stage, upstreams, keepsPath });
       const own = withExemptions(all, policy);
       const owner = ownerOf(policy);
@@ -176,33 +178,17 @@ function selectControls(rule: HttpRule, sources: RuleSources): SelectedControls 
       );
       controls.push(...[...own, ...exempt].map((control) => ({ control, policy })));
       for (const control of own.filter((one) => descriptionOf(one).isData !== true)) {
-        const step = toRuleControl(control, owner);
+        const plain = toRuleControl(control, owner);
         const phase = phaseOf(control, policy, policies);
-        running.push(control.type === 'authentication' ? asLogin(step) : inPhase(step, phase));
+        const step = control.type === 'authentication' ? asLogin(plain) : inPhase(plain, phase);
+        ofPolicies.push({ step, control, policy });
       }
       skipped.push(...exempt.map((one) => toRuleControl(one, owner)));
     }
   // A control that is attached twice runs once, for its most trusted owner.
-  const isFirst = ({ key }: RuleControl, index: number) =>
-    running.findIndex((one) => one.key === key) === index;
-  return { running: withListsFirst(running.filter(isFirst), controls), skipped, controls };
-}
-
-const LISTS_AND_LIMITS: readonly AccessControl['type'][] = ['ip-acl', 'geoip', 'rate-limit'];
-
-/** An owner's lists and limits precede its logins, whichever policy has them. Otherwise they would not slow guessing. */
-function withListsFirst(
-  steps: readonly RuleControl[],
-  attached: readonly AttachedControl[],
-): readonly RuleControl[] {
-  const lists = new Set(
-    attached.flatMap(({ control }) => (LISTS_AND_LIMITS.includes(control.type) ? control.key : [])),
-  );
-  const positionOf = (step: RuleControl): number => {
-    const login = steps.findIndex((one) => one.owner === step.owner && authenticates(one));
-    return Math.min(steps.indexOf(step), lists.has(step.key) && login >= 0 ? login - 0.5 : Infinity);
-  };
-  return steps.toSorted((a, b) => positionOf(a) - positionOf(b));
+  const isFirst = ({ step: { key } }: PolicyStep, index: number) =>
+    ofPolicies.findIndex(({ step }) => step.key === key) === index;
+  return { running: [...ofClass, ...inTurnOrder(ofPolicies.filter(isFirst))], skipped, controls };
 }
 
 /** A redirect to another path can name a private link. In ingress-nginx, every redirect precedes authentication. */
@@ -310,12 +296,6 @@ function stagesOf(isRedirect: boolean, keepsPath: boolean): readonly Stage[] {
     if (stage === 'request') return !keepsPath;
     return !isRedirect || (stage !== 'dispatch' && stage !== 'response');
   });
-}
-
-/** A snippet can respond by itself, so the access controls of the other policies come before it. */
-function withSnippetsLast(policies: readonly TricksterTrafficNode[]): readonly TricksterTrafficNode[] {
-  const rank = ({ settings }: TricksterTrafficNode): number => Number(settings.nginx?.program !== undefined);
-  return policies.toSorted((a, b) => rank(a) - rank(b));
 }
 
 interface ControlsRequest {

@@ -1,12 +1,14 @@
 /** Finds the steps of a rule that have no safe position, and names the edit that gives them one. The rule fails closed. */
 import { titleOf } from '../../controls/definitions.js';
+import { headersRewrittenBy } from '../../controls/request-rewriter/config.js';
 import { isSameName } from '../../shared/formats/http/header-names.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
 import type { CachePolicy } from '../../shared/ir/cache-policy.js';
-import { receivesAnySpelling } from '../../shared/ir/http-filter.js';
+import { type ExternalAuth, receivesAnySpelling } from '../../shared/ir/http-filter.js';
 import type { HttpRule } from '../../shared/ir/http.js';
 import { type OrderConflict, orderConflicts } from '../../shared/ir/order-conflicts.js';
-import { isExternalAuth, stepsOf } from '../../shared/ir/request-order.js';
+import { stepsOf } from '../../shared/ir/request-order.js';
+import type { HeaderEdit } from '../../shared/ir/snippet.js';
 import { isRecord } from '../../shared/util/is-record.js';
 import { someField } from '../../shared/util/some-field.js';
 import type { ObjectRef } from '../apis/object-ref.js';
@@ -35,66 +37,71 @@ const TRUST_CHOICE = `"phase: Early" to run it before all steps of less trusted 
 
 /** The problems of a rule's TricksterFilters and traffic policies. */
 export function stepProblems(rule: HttpRule, attached: readonly AttachedControl[]): readonly OrderProblem[] {
-  const steps = stepsOf(rule);
+  const services = rule.filters.filter((filter) => filter.type === 'external-auth');
   return [
-    ...orderConflicts(steps).flatMap((conflict) =>
-      conflict.kind === 'late-rewrite'
-        ? rewriteProblems(conflict, attached)
-        : filterProblems(conflict, attached),
-    ),
-    ...(steps.some(isExternalAuth) ? proxyPassProblems(attached) : []),
+    ...orderConflicts(stepsOf(rule)).flatMap((conflict) => problemsOf(conflict, attached, services)),
+    ...(services.length > 0 ? proxyPassProblems(attached) : []),
   ].map((problem) => ({ ...problem, rule: rule.index }));
 }
 
-function filterProblems(
+function problemsOf(
   { kind, step }: OrderConflict,
   attached: readonly AttachedControl[],
+  services: readonly ExternalAuth[],
 ): readonly Problem[] {
   const { control, policy } = attached.find((one) => one.control.key === step.key) ?? {};
-  if (control?.type !== 'filter' || !control.hooks.includes('onRequest')) return [];
-  const title = titleOf(control);
+  if (control?.type === 'snippet-proxy-headers') return proxyHeaderProblems(attached, services);
+  if (!control || !isSignificant(control, services)) return [];
+  const title = control.type === 'rewriter' ? 'requestRewriter' : titleOf(control);
   if (!policy)
     return [
       {
         message: `${title} is listed before ExternalAuth. List it after ExternalAuth to give it the identity, or move it to a TricksterTrafficPolicy with "phase: Early" to have its edits checked`,
       },
     ];
-  return kind === 'policy-filter'
-    ? [toSet(policy, `${title} may run before or after ExternalAuth`, CHOICE)]
+  return kind === 'unchecked-edit'
+    ? [toSet(policy, eitherSide(title), CHOICE)]
     : [toSet(policy, `${title} may run before or after the steps of less trusted owners`, TRUST_CHOICE)];
 }
 
-function rewriteProblems({ step }: OrderConflict, attached: readonly AttachedControl[]): readonly Problem[] {
-  const unchecked = (edit: string): string =>
-    `${edit} waits for a TricksterFilter, so ExternalAuth would not check it`;
-  if (step.owner === 'operator')
-    return [
-      {
-        message: `${unchecked('a rewrite of the class')}. Attach each such filter with a TricksterTrafficPolicy that sets phase`,
-      },
-    ];
-  if (step.stage === 'request')
-    return attached.flatMap(({ control, policy }) =>
-      policy && control.key === step.key
-        ? toSet(
-            policy,
-            unchecked(control.type === 'rewrite-target' ? 'rewrite-target' : 'requestRewriter'),
-            CHOICE,
-          )
-        : [],
-    );
-  if (step.key !== 'snippet-proxy-headers') return [];
-  const setters = snippetsWith(attached, setsProxyHeaders);
+const eitherSide = (edit: string): string => `${edit} may run before or after ExternalAuth`;
+
+/** Whether the position of a filter or rewrite can change a result. */
+function isSignificant(control: AccessControl, services: readonly ExternalAuth[]): boolean {
+  if (control.type === 'filter') return control.hooks.includes('onRequest');
+  if (control.type !== 'rewriter') return control.type === 'rewrite-target';
+  return headersRewrittenBy(control)?.some((name) => isShared(name, services)) ?? true;
+}
+
+/** Whether one of the services receives or may set this header. */
+function isShared(name: string, services: readonly ExternalAuth[]): boolean {
+  return services.some(
+    (service) =>
+      service.protocol === 'grpc' ||
+      receivesAnySpelling(service, name) ||
+      ['host', ...service.allowedResponseHeaders].some((one) => isSameName(one, name)),
+  );
+}
+
+/** One step applies `proxy_set_header` for all policies. It has no phase unless they agree. */
+function proxyHeaderProblems(
+  attached: readonly AttachedControl[],
+  services: readonly ExternalAuth[],
+): readonly Problem[] {
+  // A variable may depend on the service's response.
+  const isSignificantEdit = ({ name, value }: HeaderEdit): boolean =>
+    isShared(name, services) || value.some((part) => typeof part !== 'string');
+  const isSignificantList: FieldTest = (field, value) =>
+    field === 'proxyHeaders' && Array.isArray(value) && value.some(isSignificantEdit);
+  const setters =
+    snippetsWith(attached, isSignificantList).length > 0 ? snippetsWith(attached, setsProxyHeaders) : [];
   const unset = setters.filter(({ settings }) => !settings.phase);
+  const setting = unset.length > 0 ? CHOICE : 'the same phase as in the other policies that use it';
   return [
-    ...(unset.length > 0
-      ? unset.map((policy) => toSet(policy, unchecked('proxy_set_header'), CHOICE))
-      : setters.map((policy) =>
-          toSet(policy, unchecked('proxy_set_header'), 'the same phase as in the other policies that use it'),
-        )),
+    ...(unset.length > 0 ? unset : setters).map((one) => toSet(one, eitherSide('proxy_set_header'), setting)),
     ...snippetsWith(attached, setsHeaderVariable).map(({ id, ref }) => ({
       policy: ref,
-      message: `${unchecked('$best_http_host or $pass_access_scheme')}. In TricksterTrafficPolicy ${id}, use proxy_set_header instead, and set ${CHOICE}`,
+      message: `ExternalAuth would not check $best_http_host or $pass_access_scheme. In TricksterTrafficPolicy ${id}, use proxy_set_header instead, and set ${CHOICE}`,
     })),
   ];
 }

@@ -247,13 +247,25 @@ export function withoutCredentials(control: AccessControl): readonly AccessContr
   if (control.type !== 'authentication') return [control];
   const { ways, detectingAcl } = control;
   const addresses = detectingAcl ? [detectingAcl] : ways.filter((way) => way.type === 'ip-acl');
-  const headers = control.ways.flatMap((way) =>
-    way.type === 'ip-acl' ? [] : (methodOf(way)?.identityHeaders(way) ?? []),
-  );
+  const headers = identityHeadersOfLogin(control);
   const key = control.key.replace('authentication/', 'identity-removal/');
   if (control.ways.some(({ type }) => type === 'oidc'))
     return [...addresses, { key, type: 'identity-removal', headers, hasSessions: true }];
   return headers.length === 0 ? addresses : [...addresses, { key, type: 'identity-removal', headers }];
+}
+
+/** The request headers that an authentication sets. Other controls have none. */
+export function identityHeadersOfLogin(control: AccessControl): readonly string[] {
+  if (control.type !== 'authentication') return [];
+  return control.ways.flatMap((way) =>
+    way.type === 'ip-acl' ? [] : (methodOf(way)?.identityHeaders(way) ?? []),
+  );
+}
+
+/** The position of a control's last method, in the order in which the methods of one policy run. -1 without one. */
+export function lastMethodOf(control: AccessControl): number {
+  const ways = control.type === 'authentication' ? control.ways : [];
+  return METHODS.findLastIndex(({ type }) => ways.some((way) => way.type === type));
 }
 
 /** New passwords and client secrets admit the same users. Any other change of a method may admit more. */

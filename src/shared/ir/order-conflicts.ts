@@ -2,29 +2,26 @@
  * Every step runs once, so a step that has to be both before and after another has no safe position. Translation closes
  * a rule that has such a step, until its author chooses the position.
  */
-import { mustFollow } from './order-exceptions.js';
 import {
   controlsOf,
+  isBefore,
   isControl,
   isExternalAuth,
   isLessTrusted,
+  isPolicyMirror,
   isPolicyRewrite,
   isTricksterFilter,
-  precedesControls,
   type RuleControl,
   type RuleStep,
 } from './request-order.js';
 
-/**
- * - `policy-filter`: a policy's TricksterFilter may need the identity from ExternalAuth, or have edits for it to check
- * - `listed-filter`: an ExtensionRef before ExternalAuth may read an identity that is not verified yet
- * - `trusted-filter`: a less trusted owner could read the request, or respond, before the TricksterFilter has checked it
- * - `late-rewrite`: a rewrite waits for a TricksterFilter, so ExternalAuth does not check its result
- */
-type ConflictKind = 'policy-filter' | 'listed-filter' | 'trusted-filter' | 'late-rewrite';
-
 export interface OrderConflict {
-  readonly kind: ConflictKind;
+  /**
+   * - `unchecked-edit`: a policy without a phase edits a request that ExternalAuth has checked
+   * - `trusted-filter`: a less trusted owner could read, edit or respond before the filter of a policy without a phase
+   * - `listed-filter`: an ExtensionRef before ExternalAuth may read an identity that is not verified yet
+   */
+  readonly kind: 'unchecked-edit' | 'trusted-filter' | 'listed-filter';
   readonly step: RuleControl;
 }
 
@@ -32,38 +29,25 @@ export interface OrderConflict {
 export function orderConflicts(all: readonly RuleStep[]): readonly OrderConflict[] {
   // A control in detect mode denies nothing, and must not close the rule.
   const steps = all.filter((step) => !isControl(step) || step.isDetecting !== true);
-  return steps.flatMap((step, position) => {
-    if (!isControl(step) || step.phase) return [];
-    const kind = conflictAt(steps, step, position);
-    return kind ? [{ kind, step }] : [];
+  return steps.flatMap((step, position): OrderConflict | [] => {
+    if (!isControl(step) || step.phase || !(isTricksterFilter(step) || isPolicyRewrite(step))) return [];
+    const earlier = steps.slice(0, position);
+    if (step.isListed === true)
+      return steps.slice(position).some(isExternalAuth) ? { kind: 'listed-filter', step } : [];
+    if (earlier.some(isExternalAuth)) return { kind: 'unchecked-edit', step };
+    return isTricksterFilter(step) && isExposed(step, earlier, steps) ? { kind: 'trusted-filter', step } : [];
   });
 }
 
-function conflictAt(
-  steps: readonly RuleStep[],
-  step: RuleControl,
-  position: number,
-): ConflictKind | undefined {
-  const earlier = steps.slice(0, position);
-  if (isPolicyRewrite(step)) return earlier.some(isExternalAuth) ? 'late-rewrite' : undefined;
-  if (!isTricksterFilter(step)) return undefined;
-  if (step.isListed === true) return steps.slice(position).some(isExternalAuth) ? 'listed-filter' : undefined;
-  if (steps.some(isExternalAuth)) return 'policy-filter';
-  return exposesRequest(earlier, step, steps) ? 'trusted-filter' : undefined;
-}
-
 /** Whether one of the `earlier` steps gives a less trusted owner the request, which `filter` has not checked yet. */
-function exposesRequest(
-  earlier: readonly RuleStep[],
-  filter: RuleControl,
-  all: readonly RuleStep[],
-): boolean {
-  if (earlier.some((step) => !precedesControls(step) && mustFollow(step, filter.owner))) return true;
-  const isLower = (step: RuleControl): boolean => isLessTrusted(step, filter.owner);
-  // An owner could get at a value by denying the request with a built-in check, and reading the denied request.
-  return (
-    controlsOf(earlier).some((step) => step.stage === 'access' && isLower(step)) &&
-    controlsOf(all).some((step) => readsDeniedRequests(step) && isLower(step))
+function isExposed(filter: RuleControl, earlier: readonly RuleStep[], all: readonly RuleStep[]): boolean {
+  const lessTrusted = (steps: readonly RuleStep[]): readonly RuleControl[] =>
+    controlsOf(steps).filter((step) => isLessTrusted(step, filter.owner));
+  // A built-in check shows its owner nothing, unless that owner can read the requests that the check denies.
+  const readsDenied = lessTrusted(all).some(readsDeniedRequests);
+  return lessTrusted(earlier).some(
+    (step) =>
+      !isBefore(step, 'access') && !isPolicyMirror(step) && (step.isSelfContained !== true || readsDenied),
   );
 }
 

@@ -1,22 +1,30 @@
-import { amongGuards, withLimitsSplit, withTrustedFirst } from './order-exceptions.js';
+/**
+ * The order of a rule's steps is one sort. Each owner has one turn: the class, the Gateway, the ListenerSet, the route.
+ * The rule's filters follow as listed, and `Late` edits come after the last step that can refuse.
+ */
+import { sortedByRank } from '../util/collections/sorted-by-rank.js';
 import {
   authenticates,
+  isBefore,
   isControl,
   isExternalAuth,
-  isPolicyFilter,
+  isInSnippetPolicy,
+  isLessTrusted,
   isPolicyMirror,
+  isRequestModifier,
+  isTricksterFilter,
   orderFilters,
   precedesControls,
   restricts,
   type RuleControl,
   type RuleStep,
-  type Stage,
   STAGES,
   TRUST_LEVELS,
+  type TrustLevel,
 } from './request-order.js';
 
 interface RuleParts {
-  /** Those of the class and the policies. Within a stage, they keep this order. */
+  /** Those of the class and the policies. The controls of one owner and stage keep this order. */
   readonly controls: readonly RuleControl[];
   /** The rule's filters and ExtensionRefs, as listed. */
   readonly listed: readonly RuleStep[];
@@ -26,6 +34,8 @@ interface RuleParts {
   readonly borrowed?: readonly RuleStep[];
 }
 
+const [PREFLIGHT, SETUP, TURNS, MIRRORS, FILTERS] = [0, 1, 2, 3, 4];
+
 /** The steps of a rule, in the order of the table in docs/concepts/choosing-settings.md. */
 export function orderSteps({
   controls,
@@ -33,90 +43,99 @@ export function orderSteps({
   skipsAuthenticator = false,
   borrowed = [],
 }: RuleParts): readonly RuleStep[] {
-  const inStages = (...stages: Stage[]): readonly RuleControl[] =>
-    stages.flatMap((stage) => controls.filter((control) => control.stage === stage && !control.phase));
-  const phased = STAGES.flatMap((stage) =>
-    controls.filter((control) => control.stage === stage && control.phase),
-  );
-  const filters = orderFilters(listed);
+  const filters = orderFilters([...borrowed, ...listed]);
+  const afterLast = (matches: (step: RuleStep) => boolean): number => filters.findLastIndex(matches) + 0.5;
 
-  const preflight = filters.filter(precedesControls);
-  const access = withSeal(
-    [...inStages('normalize', 'errors'), ...withEarlySteps(inStages('access'), phased)],
-    skipsAuthenticator,
-  );
-  const policyFilters = inStages('filter');
-  const policySettings = inStages('dispatch', 'request', 'response', 'forward');
-  const ruleFilters = filters.filter((step) => !precedesControls(step));
+  function rankOf(step: RuleStep): readonly number[] {
+    if (precedesControls(step)) return [PREFLIGHT];
+    if (!isControl(step) || filters.includes(step)) return [FILTERS, filters.indexOf(step)];
+    const stage = STAGES.indexOf(step.stage);
+    if (isBefore(step, 'access')) return [SETUP, stage];
+    if (step.stage === 'access') return [TURNS, turnOf(step.owner), stage];
+    // One step applies `proxy_set_header` for the snippets of all owners, so it waits for the last turn.
+    if (step.phase === 'Early')
+      return [TURNS, turnOf(step.stage === 'forward' ? 'route' : step.owner), stage];
+    // A mirror gets no header that a later step sets, because that may be a secret for the backend.
+    if (isPolicyMirror(step)) return [MIRRORS];
+    const turn = isClassEdit(step) ? turnOfClassRules(controls) : undefined;
+    if (turn !== undefined) return [TURNS, turn, stage];
+    return [FILTERS, latePositionOf(step), stage, turnOf(step.owner)];
+  }
 
-  const afterAccess = [...borrowed, ...ruleFilters].some(restricts)
-    ? amongGuards({ policyFilters, policySettings, ruleFilters, borrowed })
-    : [...policyFilters, ...policySettings, ...ruleFilters];
-  const all = [...access, ...withLateSteps(afterAccess, phased, borrowed)];
-  return [...preflight, ...withClassRulesFirst(withTrustedFirst(withLimitsSplit(all)))];
+  function latePositionOf(step: RuleControl): number {
+    // A policy's filter can refuse too. It waits only for logins, so that no ExtensionRef can respond in its place.
+    if (isTricksterFilter(step))
+      return afterLast((one) => isExternalAuth(one) || (step.owner === 'route' && borrowed.includes(one)));
+    // A class has no `phase` with which to choose. It gets the client's request, and ExternalAuth checks the result.
+    const first = isClassEdit(step)
+      ? filters.findIndex((one) => isExternalAuth(one) || isRequestModifier(one))
+      : -1;
+    return Math.min(afterLast(restricts), first < 0 ? Infinity : first - 0.5);
+  }
+
+  const sorted = sortedByRank([...controls, ...filters], rankOf);
+  return withLoginSteps(withSnippetsWaiting(sorted), skipsAuthenticator);
 }
 
-/** Credentials are removed after the last step that needs them. */
-function withSeal(access: readonly RuleStep[], skipsAuthenticator: boolean): readonly RuleStep[] {
-  if (!skipsAuthenticator && !access.some(authenticates)) return access;
-  return access.toSpliced(access.findLastIndex(needsCredentials) + 1, 0, { type: 'seal' });
+/**
+ * A snippet can respond, and can decide by the user. Its policy therefore waits for the built-in checks that directly
+ * follow it, which show their less trusted owners nothing.
+ */
+function withSnippetsWaiting(steps: readonly RuleStep[]): readonly RuleStep[] {
+  const ordered: RuleStep[] = [];
+  for (const step of steps) {
+    const waits = (other: RuleStep, index: number): boolean =>
+      isControl(step) &&
+      step.isSelfContained === true &&
+      isControl(other) &&
+      isLessTrusted(step, other.owner) &&
+      isInSnippetPolicy(ordered, index);
+    ordered.splice(ordered.findLastIndex((other, index) => !waits(other, index)) + 1, 0, step);
+  }
+  return ordered;
+}
+
+function turnOf(owner: TrustLevel): number {
+  return -TRUST_LEVELS.indexOf(owner);
+}
+
+function isClassEdit({ owner, stage }: RuleControl): boolean {
+  return owner === 'operator' && stage === 'request';
+}
+
+/** The request rules of a class check the client's request, so they precede the first `Early` rewrite. */
+function turnOfClassRules(controls: readonly RuleControl[]): number | undefined {
+  const early = controls.filter(({ stage, phase }) => stage === 'request' && phase === 'Early');
+  return early.length > 0 && controls.some((one) => isClassEdit(one) && restricts(one))
+    ? Math.min(...early.map(({ owner }) => turnOf(owner)))
+    : undefined;
+}
+
+/**
+ * Adds what follows the logins. Credentials are removed after the last step that needs them, and each rate limit gets
+ * its steps for keys that are an identity (see `RuleControl.counts`).
+ */
+function withLoginSteps(steps: readonly RuleStep[], skipsAuthenticator: boolean): readonly RuleStep[] {
+  const isLogin = (step: RuleStep): boolean => isControl(step) && authenticates(step);
+  const hasLogin = steps.some(isLogin);
+  const endFor = (owner: TrustLevel): number =>
+    steps.findLastIndex(
+      (step) => isLogin(step) || (isControl(step) && step.role === 'router' && !isLessTrusted(step, owner)),
+    );
+  const limits = steps.some(authenticates)
+    ? steps.filter(isControl).filter(({ role }) => role === 'limit')
+    : [];
+  const all = steps.flatMap((step, index): readonly RuleStep[] => [
+    isControl(step) && limits.includes(step) ? { ...step, counts: 'anonymous' } : step,
+    ...limits
+      .filter(({ owner }) => isExternalAuth(step) || (hasLogin && index === endFor(owner)))
+      .map((limit): RuleStep => ({ ...limit, counts: 'identified' })),
+  ]);
+  if (!hasLogin && !skipsAuthenticator) return all;
+  const last = all.findLastIndex((step) => precedesControls(step) || needsCredentials(step));
+  return all.toSpliced(last + 1, 0, { type: 'seal' });
 }
 
 function needsCredentials(step: RuleStep): boolean {
   return isControl(step) && (step.role === 'authenticator' || step.role === 'router');
-}
-
-/**
- * Places the steps that set `phase`. Each runs once, on the result of the step before it. For each owner, from the class
- * to the route, its access controls precede its `Early` steps. `proxy_set_header` comes last, because one step applies
- * it for the snippets of all owners.
- */
-function withEarlySteps(
-  access: readonly RuleControl[],
-  phased: readonly RuleControl[],
-): readonly RuleControl[] {
-  const early = phased.filter(({ phase }) => phase === 'Early');
-  const ofOwners = [...access, ...early.filter(({ stage }) => stage !== 'forward')];
-  // The snippets of other owners wait for the route's built-in checks, and a route's phase must not change that.
-  const isSorted = ofOwners.some(({ phase, owner }) => phase && owner !== 'route');
-  return [...(isSorted ? byTrust(ofOwners) : ofOwners), ...early.filter(({ stage }) => stage === 'forward')];
-}
-
-/**
- * `Late` steps follow the last ExternalAuth. They also follow the filters of policies without a phase, and the mirrors
- * of policies, which must not get a backend's secrets.
- *
- * @param borrowed the guards of other rules among `steps`.
- */
-function withLateSteps(
-  steps: readonly RuleStep[],
-  phased: readonly RuleControl[],
-  borrowed: readonly RuleStep[],
-): readonly RuleStep[] {
-  const late = byTrust(phased.filter(({ phase }) => phase === 'Late'));
-  if (late.length === 0) return steps;
-  const position =
-    steps.findLastIndex((step) => isExternalAuth(step) || isPolicyFilter(step) || borrowed.includes(step)) +
-    1;
-  const rest = steps.slice(position);
-  return [
-    ...steps.slice(0, position),
-    ...rest.filter(isPolicyMirror),
-    ...late,
-    ...rest.filter((step) => !isPolicyMirror(step)),
-  ];
-}
-
-/** A phase does not take a rewrite past the request rules of the class, which may deny the request. */
-function withClassRulesFirst(steps: readonly RuleStep[]): readonly RuleStep[] {
-  const isRewrite = (step: RuleStep): step is RuleControl => isControl(step) && step.stage === 'request';
-  const position = steps.findIndex((step) => isRewrite(step) && step.phase);
-  const rest = position < 0 ? [] : steps.slice(position);
-  const ofClass = rest.filter((step) => isRewrite(step) && step.owner === 'operator');
-  if (!ofClass.some(restricts)) return steps;
-  return [...steps.slice(0, position), ...ofClass, ...rest.filter((step) => !ofClass.includes(step))];
-}
-
-function byTrust(controls: readonly RuleControl[]): readonly RuleControl[] {
-  return controls.toSorted((a, b) => TRUST_LEVELS.indexOf(b.owner) - TRUST_LEVELS.indexOf(a.owner));
 }

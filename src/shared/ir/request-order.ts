@@ -5,8 +5,8 @@
 import type { HttpFilter } from './http-filter.js';
 
 /**
- * When an access control runs. Within a stage, the class's controls come first, then those of each policy from the
- * Gateway to the rule, each in the order of `controls/definitions.ts`.
+ * The kinds of controls, which `orderSteps` places. Controls of one stage and owner run in the order of
+ * `controls/definitions.ts`.
  * - `normalize`: first, so that no other control sees what it removes
  * - `errors`: before access is decided, because denied clients see error pages too
  * - `access`: denies or limits requests; a policy with such a control fails closed if it cannot be applied
@@ -47,7 +47,7 @@ export type TrustLevel = (typeof TRUST_LEVELS)[number];
  */
 export type ControlRole = 'check' | 'limit' | 'authenticator' | 'router' | 'guard' | 'responder' | 'edit';
 
-/** Where a policy places its filters and rewrites: before the rule's filters, or after its last ExternalAuth. */
+/** Where a policy places its filters and rewrites: in its owner's turn, or after the steps that can refuse. */
 export type Phase = 'Early' | 'Late';
 
 export type RuleStep = RuleControl | RuleFilter | Seal;
@@ -69,7 +69,7 @@ export interface RuleControl {
   readonly isListedBeforeAuth?: boolean;
   /** The login of a redirect, which clients skip over plain HTTP. */
   readonly isHttpsOnly?: true;
-  /** Its policy has chosen its position. */
+  /** Its policy has chosen its position. Otherwise that is `Late`, provided that `orderConflicts` finds it safe. */
   readonly phase?: Phase;
   /**
    * A limit by address precedes authentication, to slow down guessing. A limit by identity follows it, because a client
@@ -82,8 +82,6 @@ export interface RuleFilter {
   readonly type: HttpFilter['type'];
   /** Position in the rule's `filters`. */
   readonly index: number;
-  /** A URLRewrite that keeps the path. */
-  readonly isHostOnly?: boolean;
 }
 
 /** Removes the credentials that the backend must not get. No later step sees them. */
@@ -117,7 +115,7 @@ export function orderFilters<F extends Pick<RuleStep, 'type'>>(listed: readonly 
   return listed.toSorted((a, b) => rankOf(a) - rankOf(b));
 }
 
-/** The rewrites of policies without a phase that run after the rule's ExternalAuth, because they wait for a TricksterFilter. */
+/** The rewrites of policies without a phase that run after the rule's ExternalAuth. */
 export function lateRewrites(steps: readonly RuleStep[]): readonly RuleControl[] {
   const auth = steps.findIndex(isExternalAuth);
   return auth < 0 ? [] : controlsOf(steps.slice(auth)).filter((one) => isPolicyRewrite(one) && !one.phase);
@@ -139,14 +137,7 @@ export function stepsOf(rule: {
   readonly steps?: readonly RuleStep[];
   readonly filters: readonly HttpFilter[];
 }): readonly RuleStep[] {
-  return (
-    rule.steps ??
-    rule.filters.map((filter, index) => ({
-      type: filter.type,
-      index,
-      ...(filter.type === 'rewrite' && filter.hostname !== undefined && !filter.path && { isHostOnly: true }),
-    }))
-  );
+  return rule.steps ?? rule.filters.map(({ type }, index) => ({ type, index }));
 }
 
 /** Each control once. */
@@ -166,13 +157,17 @@ export function isTricksterFilter(step: RuleStep): boolean {
   return isControl(step) && step.stage === 'filter';
 }
 
-/** A TricksterFilter of a policy that sets no phase. */
-export function isPolicyFilter(step: RuleStep): boolean {
-  return isControl(step) && isTricksterFilter(step) && step.isListed !== true && !step.phase;
-}
-
 export function isPolicyMirror(step: RuleStep): boolean {
   return isControl(step) && step.stage === 'dispatch' && !restricts(step);
+}
+
+/** Whether a step is a snippet, or an access control of a snippet's policy. Those policies are the last of their owner. */
+export function isInSnippetPolicy(steps: readonly RuleStep[], index: number): boolean {
+  const step = steps[index];
+  if (!step || !isControl(step) || step.stage !== 'access') return false;
+  return controlsOf(steps.slice(0, index + 1)).some(
+    ({ role, owner }) => role === 'router' && owner === step.owner,
+  );
 }
 
 export function isLessTrusted({ owner }: RuleControl, trusted: TrustLevel): boolean {
@@ -196,10 +191,6 @@ export function isRequestModifier({ type }: Pick<RuleStep, 'type'>): boolean {
 /** Whether a control changes the requests that the access controls have allowed. */
 export function isPolicyRewrite({ stage }: RuleControl): boolean {
   return stage === 'request' || stage === 'forward';
-}
-
-export function rewritesPath(step: RuleStep): boolean {
-  return step.type === 'rewrite' && step.isHostOnly !== true;
 }
 
 export function isExternalAuth({ type }: RuleStep): boolean {

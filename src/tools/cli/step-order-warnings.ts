@@ -17,19 +17,15 @@ import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js'
 import {
   controlsOf,
   isPolicyRewrite,
-  lateRewrites,
   isTricksterFilter,
   type RuleControl,
   stepsOf,
 } from '../../shared/ir/request-order.js';
-import type { BlockSettings } from '../../shared/ir/snippet.js';
 import { someField } from '../../shared/util/some-field.js';
 import { routeId } from '../../operations/diagnostics/object-ids.js';
 import { isSeenBy, pathsOf } from '../../shared/ir/merge-guards.js';
 import type { FilterControl } from '../../controls/filter/config.js';
-
-type ControlOf = (key: string) => AccessControl | undefined;
-type Finding = readonly [severity: FileProblem['severity'], message: string];
+import { type ControlOf, type Finding, orderNotes } from './order-notes.js';
 
 /** Narrower than `isCredentialName`, because a warning fails `--strict`. */
 const CREDENTIAL_NAME = /^(authorization|cookie)$|(token|api-?key|secret)$/;
@@ -70,7 +66,10 @@ export function orderWarningsOf(configuration: ProxyConfiguration): readonly Ord
     for (const rule of rules) {
       for (const message of [...listedTwice(rule, controlOf), ...unverifiedIdentities(rule, controlOf)])
         warn(routeId(key), `spec.rules[${rule.index}]`, message);
-      for (const [severity, message] of editsBeforeGuards(rule, controlOf))
+      for (const [severity, message] of [
+        ...editsBeforeGuards(rule, controlOf),
+        ...orderNotes(rule, controlOf),
+      ])
         warn(routeId(key), `spec.rules[${rule.index}]`, message, severity);
     }
   for (const id of listenerSetsBeforeFilters(configuration))
@@ -97,8 +96,8 @@ function editsBeforeGuards(rule: HttpRule, controlOf: ControlOf): readonly Findi
     path.flatMap((guard, position) =>
       path.slice(0, position).flatMap((step): readonly Finding[] => {
         if (guard.type === 'external-auth')
-          return step.type === 'control' && isPolicyRewrite(step) && !step.phase
-            ? rewriteBefore(step, guard, rule, controlOf)
+          return step.type === 'control' && isPolicyRewrite(step) && step.owner === 'operator'
+            ? rewriteBefore(step, guard, controlOf)
             : beforeService(step, guard, controlOf);
         const filter = listedFilter(guard, controlOf);
         if (!filter || step.type !== 'rewrite' || !step.path) return [];
@@ -114,45 +113,25 @@ function editsBeforeGuards(rule: HttpRule, controlOf: ControlOf): readonly Findi
   );
 }
 
-/** The request rewriter or `proxy_set_header` of a policy, which precedes the filters of the rule. */
+/** The request rewriter of a class, which has no phase and precedes the filters of the rule. */
 function rewriteBefore(
   { key }: RuleControl,
   service: ExternalAuth,
-  rule: HttpRule,
   controlOf: ControlOf,
 ): readonly Finding[] {
   const control = controlOf(key);
   const instructions = control?.type === 'rewriter' ? control.instructions : [];
-  const [editor, names] =
-    key === PROXY_HEADERS
-      ? ['proxy_set_header', constantHeadersOf(snippetsOf(rule, controlOf))]
-      : [
-          'a request rewriter',
-          instructions.flatMap(([what, how = '', name = '']) =>
-            what === 'header' && /^(set|expand|append)$/.test(how) ? name.toLowerCase() : [],
-          ),
-        ];
+  const names = instructions.flatMap(([what, how = '', name = '']) =>
+    what === 'header' && /^(set|expand|append)$/.test(how) ? name.toLowerCase() : [],
+  );
   return [
     ...names
       .filter((name) => CREDENTIAL_NAME.test(name) && receivesHeader(service, name))
       .map((name): Finding => [
         'warning',
-        `has ${editor} that sets ${name} before ExternalAuth, so the service does not check the client's credentials. This can open access. Set it in a filter after ExternalAuth`,
+        `has a request rewriter that sets ${name} before ExternalAuth, so the service does not check the client's credentials. This can open access. Set it in a filter after ExternalAuth`,
       ]),
     ...(instructions.some(([what = '']) => /^(path|params?)$/.test(what)) ? [URL_BEFORE_SERVICE] : []),
-  ];
-}
-
-/** A variable usually passes the client's own value on, and the headers for `proxy_pass` are set after the call. */
-function constantHeadersOf(part: unknown): readonly string[] {
-  if (typeof part !== 'object' || part === null) return [];
-  const { proxyHeaders = [], proxyPass }: BlockSettings = part;
-  const constants = proxyHeaders.filter(
-    ({ value }) => value.every((text) => typeof text === 'string') && value.some((text) => text !== ''),
-  );
-  return [
-    ...(proxyPass ? [] : constants.map(({ name }) => name)),
-    ...Object.values(part).flatMap(constantHeadersOf),
   ];
 }
 
@@ -219,9 +198,7 @@ function unverifiedIdentities(rule: HttpRule, controlOf: ControlOf): readonly st
     messages.push(
       "mirrors requests before the gRPC ExternalAuth of a backendRef, so the mirror gets the client's own identity headers. Move ExternalAuth to the rule",
     );
-  const isLate = [...lateRewrites(steps), ...controlsOf(steps).filter(({ phase }) => phase === 'Late')].some(
-    ({ key }) => key === PROXY_HEADERS,
-  );
+  const isLate = controlsOf(steps).some(({ key, phase }) => key === PROXY_HEADERS && phase === 'Late');
   const names = [...(isLate ? [] : ofRule), ...ofBackends].flatMap((one) => one.allowedResponseHeaders);
   const snippets = names.length === 0 ? [] : snippetsOf(rule, controlOf);
   for (const name of names) {

@@ -84,13 +84,19 @@ class OrderKeeper implements OrderedSteps {
       this.#differs(`responds to CORS preflight requests before ${titleOf(earlier)}`);
   }
 
-  /** All redirects of a rule are in one snippet, and only one policy's controls can follow it. */
+  /**
+   * All redirects of a rule are in one snippet, and only one policy's controls can follow it. Its lists and limits do
+   * not follow it if a login precedes it.
+   */
   checkRedirects(steps: readonly Fields[]): void {
     const first = steps.findIndex((step) => 'redirect' in step);
     if (first < 0) return;
     const last = steps.findLastIndex((step) => 'redirect' in step);
-    const [, ...further] = joinPolicies(steps.slice(last).filter(isPolicyGuard));
-    for (const guard of [...steps.slice(first, last).filter(isPolicyGuard), ...further])
+    const later = steps.slice(last).filter(isPolicyGuard);
+    const [, ...further] = joinPolicies(later);
+    const hasLogin = steps.slice(0, last).some((step) => 'authentication' in step);
+    const lists = hasLogin ? later.filter((step) => 'ipACL' in step || 'rateLimits' in step) : [];
+    for (const guard of [...steps.slice(first, last).filter(isPolicyGuard), ...further, ...lists])
       if (authenticates(guard)) this.#close('would run an authentication before an earlier redirect');
       else this.#differs(`runs ${titleOf(guard)} before an earlier redirect`);
   }

@@ -11,17 +11,17 @@ every stage of one policy:
   - seal
   - rate-limit/shop/route-0/0 identified
   - waf/shop/route-0
-  - filter/shop/one
   - request-copies/shop/route-0
+  - filter/shop/one
   - fixed-answer/shop/route-0
   - rewriter/shop/route-0
   - snippet-proxy-headers
   - request-headers
 every stage, with ExternalAuth: fails closed
 a rewriter and a direct response, with ExternalAuth:
-  - rewriter/shop/route-0
   - external-auth
   - fixed-answer/shop/route-1
+  - rewriter/shop/route-0
   - request-headers
 a snippet and a password in two policies:
   - authentication/shop/route-1
@@ -78,12 +78,12 @@ every stage, Early:
   - waf/shop/route-0
   - filter/shop/one
   - rewriter/shop/route-0
+  - request-copies/shop/route-0
   - external-auth
   - rate-limit/shop/route-0/0 identified
   - filter/shop/two
-  - request-copies/shop/route-0
-  - snippet-proxy-headers
   - fixed-answer/shop/route-0
+  - snippet-proxy-headers
   - request-headers
 every stage, Late:
   - underscore-headers
@@ -95,15 +95,16 @@ every stage, Late:
   - body-limit/shop/route-0
   - authentication/shop/route-0
   - seal
+  - rate-limit/shop/route-0/0 identified
   - waf/shop/route-0
+  - request-copies/shop/route-0
   - external-auth
   - rate-limit/shop/route-0/0 identified
-  - request-copies/shop/route-0
   - filter/shop/one
-  - rewriter/shop/route-0
   - filter/shop/two
-  - snippet-proxy-headers
   - fixed-answer/shop/route-0
+  - rewriter/shop/route-0
+  - snippet-proxy-headers
   - request-headers
 an Early filter of the Gateway and a service of the route:
   - filter/shop/one

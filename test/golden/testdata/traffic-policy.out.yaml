@@ -83,11 +83,11 @@ configuration:
             - error-pages/shop/friendly
             - ip_acls/office
             - ip-acl/shop/no-bots
-            - body-limit/shop/friendly
-            - response-rate/shop/friendly
             - ip-acl/shop/staff
             - rate-limit/shop/fair/0
             - rate-limit/shop/fair/1
+            - body-limit/shop/friendly
+            - response-rate/shop/friendly
             - rewriter/shop/friendly
         - index: 1
           name: broken

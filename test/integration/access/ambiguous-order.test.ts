@@ -34,7 +34,7 @@ describe('a rule with a step that has no safe position', function () {
   const POLICIES = {
     filter: { listed: [AUTH], policy: FILTER },
     rewriter: {
-      listed: [AUTH, script('empty')],
+      listed: [AUTH],
       policy: { requestRewriter: [['header', 'set', 'X-Role', 'admin']] },
     },
     'response-filter': {
@@ -76,6 +76,11 @@ describe('a rule with a step that has no safe position', function () {
     fixture.cache('cache', { requestHeaders: { 'X-Role': 'admin' } });
     fixture.route('cache-moved', [{ filters: [ADMIN, AUTH] }]);
     fixture.cache('cache-moved', { requestHeaders: { 'X-Other': '1' } });
+    fixture.route('unrelated', [{ filters: [AUTH] }]);
+    fixture.traffic('unrelated', {
+      requestRewriter: [['header', 'set', 'X-Tag', '1']],
+      nginx: { locationSnippet: 'proxy_set_header X-Other 1;' },
+    });
     fixture.route('response', [{ filters: [script('response'), AUTH] }]);
     await fixture.start(1, { defaults: { filters: true } });
   });
@@ -111,6 +116,10 @@ describe('a rule with a step that has no safe position', function () {
 
   it('is served if the filter has no onRequest', async () => {
     expect(await send('response')).to.equal('200 login app');
+  });
+
+  it('is served if its rewrites change only headers that the service neither receives nor returns', async () => {
+    expect(await send('unrelated')).to.equal('200 login app');
   });
 
   it('is listed as a problem of the route and of the policy, with the edit', async () => {

@@ -233,7 +233,7 @@ describe('a request whose escaped or rewritten path matches another rule with ed
     const moving = { matches: [{ path: { value: '/move' } }], filters: [AUTH, script('move')] };
     for (const [name, policy] of Object.entries({ escaped: ADMIN, 'escaped-snippet': PROXY_ADMIN })) {
       fixture.route(name, [admin, moving, {}]);
-      fixture.traffic(`${name}/admin`, policy);
+      fixture.traffic(`${name}/admin`, { ...policy, phase: 'Early' });
     }
     const strip = {
       type: 'URLRewrite',
@@ -245,11 +245,14 @@ describe('a request whose escaped or rewritten path matches another rule with ed
     fixture.traffic('tagged-policy/admin', rewriting('header', 'set', 'X-Tag', '1'));
     fixture.route('stripped-filter', [{ ...admin, filters: [strip, script('empty')] }, {}]);
     fixture.route('stripped-policy', [admin, {}]);
-    fixture.traffic('stripped-policy/admin', rewriting('path', 'replace', '/admin', '/internal'));
+    fixture.traffic('stripped-policy/admin', {
+      ...rewriting('path', 'replace', '/admin', '/internal'),
+      phase: 'Early',
+    });
     fixture.route('escaped-shared', [admin, {}]);
-    fixture.traffic('escaped-shared', ADMIN);
-    fixture.route('escaped-postponed', [admin, { filters: [script('empty')] }]);
-    fixture.traffic('escaped-postponed', ADMIN);
+    fixture.traffic('escaped-shared', { ...ADMIN, phase: 'Early' });
+    fixture.route('escaped-rewriter', [admin, { name: 'open' }]);
+    fixture.traffic('escaped-rewriter/open', ADMIN);
     fixture.route('escaped-filter', [admin, { name: 'open' }]);
     fixture.traffic('escaped-filter/open', filters('role'));
     fixture.route('escaped-cache', [admin, { name: 'open' }]);
@@ -269,7 +272,7 @@ describe('a request whose escaped or rewritten path matches another rule with ed
       'escaped-snippet',
       'escaped-filter',
       'escaped-cache',
-      'escaped-postponed',
+      'escaped-rewriter',
       'stripped',
       'stripped-filter',
       'stripped-policy',

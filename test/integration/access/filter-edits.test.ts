@@ -133,10 +133,10 @@ describe("the request edits of a TricksterFilter in a Gateway's Late policy", fu
     expect(await send('snippet', '/a?ban=1')).to.equal(403);
   });
 
-  it("are visible to a filter in the rule's `filters`, before a policy's requestRewriter changes the path again", async () => {
+  it("are visible to a filter in the rule's `filters`, before a policy's requestRewriter has the last word", async () => {
     expect([await send('listed', '/admin'), await send('rewriter', '/admin')]).to.deep.equal([403, 403]);
     await send('rewriter');
-    expect(got.get('app')).to.include({ url: '/v2/a', host: 'b.test', 'x-role': 'admin' });
+    expect(got.get('app')).to.include({ url: '/v2/a', host: 'b.test' }).and.not.have.property('x-role');
   });
 
   it("follow a route's login, whose user the filter sees", async () => {

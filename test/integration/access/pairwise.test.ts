@@ -51,9 +51,10 @@ const READERS: readonly FeatureName[] = [
 /** No policy here has a phase, so these pairs fail closed. */
 function needsPhase({ names: [first, second], host }: Pair): boolean {
   if (host === 'filter' && second && READERS.includes(second)) return true;
+  if (first === 'extension-ref' && second === 'external-auth') return true;
   const other = first === 'external-auth' ? second : second === 'external-auth' && first;
-  // The class's request rule waits for an ExtensionRef, and auth_request has proxy_set_header beside proxy_pass.
-  return other === 'filter' || other === 'extension-ref' || other === 'snippet-auth';
+  // auth_request has proxy_set_header beside proxy_pass.
+  return other === 'filter' || other === 'rewriter' || other === 'snippet-auth';
 }
 
 function ruleOf(names: readonly FeatureName[]): object {

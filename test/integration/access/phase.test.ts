@@ -49,11 +49,13 @@ describe('generated rules whose policies set phase', function () {
     const [set, route] = owners as [Owner, Owner];
     // A snippet waits for the built-in checks of the route's policies without a snippet.
     const waits = set.Early.length === 0 && !route.access.some(({ kind }) => kind === 'snippet');
+    const late = owners.flatMap(({ Late }) => Late);
     return [
       ...(waits ? [...route.access, ...set.access] : [...set.access, ...set.Early, ...route.access]),
       ...route.Early,
       ...listed.slice(0, end),
-      ...owners.flatMap(({ Late }) => Late),
+      ...late.filter(({ kind }) => kind === 'filter'),
+      ...late.filter(({ kind }) => kind !== 'filter'),
       ...listed.slice(end),
     ];
   }
@@ -282,7 +284,7 @@ describe('The phase of a policy', function () {
     expect(await outcomes('snippet', '/', request)).to.deep.equal([
       '/ personal, 1 calls',
       '/ acme, 1 calls',
-      '/ personal, 1 calls',
+      '500, 0 calls',
     ]);
   });
 
@@ -299,8 +301,12 @@ describe('The phase of a policy', function () {
     ]);
   });
 
-  it("does not move a route's rewrite before a more trusted filter that has no phase", async () => {
-    expect(await outcomes('guarded', '/admin')).to.deep.equal(Array(3).fill('418, 0 calls'));
+  it("does not let a route's rewrite evade a more trusted filter that has no phase", async () => {
+    expect(await outcomes('guarded', '/admin')).to.deep.equal([
+      '500, 0 calls',
+      '418, 0 calls',
+      '418, 0 calls',
+    ]);
   });
 
   it("does not let an escaped path bypass another rule's filter through a rewrite", async () => {

@@ -82,6 +82,7 @@ describeOverProtocols('the headers, certificates and keys that authenticators ge
     });
     fixture.route('own-id', [{ filters: [GRPC] }]);
     fixture.traffic('own-id', {
+      phase: 'Early',
       requestRewriter: ['X-Request-ID', 'X-Envoy-Retry-On'].map((name) => ['header', 'set', name, 'own']),
     });
     fixture.listenerSet('team', undefined, { filters: [GRPC] });

@@ -1,6 +1,9 @@
 import { expect } from 'chai';
 
 import { AccessFixture, BASIC, passwordOf } from '../../support/access/access-fixture.js';
+import * as k8s from '../../support/manifests.js';
+import { merged } from '../../support/merged.js';
+import { Dice } from '../../support/seeded-random.js';
 
 const LOGIN = { authentication: { basic: { ...BASIC, userHeader: 'X-User' } } };
 const OFFICE = { ipACL: { allow: ['192.0.2.0/24'] } };
@@ -15,7 +18,7 @@ const OTHERS = {
   list: OFFICE,
 };
 
-describe('a login and a list or limit in two policies of one route', function () {
+describe('a login and another access control in two policies', function () {
   this.timeout(60_000);
   const fixture = new AccessFixture();
 
@@ -33,10 +36,32 @@ describe('a login and a list or limit in two policies of one route', function ()
         fixture.route(`${name}-${order}`);
         for (const policy of policies) fixture.traffic(`${name}-${order}`, policy);
       }
+    fixture.listenerSet('banned');
+    fixture.traffic('banned', {
+      targetRefs: [{ group: 'gateway.networking.k8s.io', kind: 'ListenerSet', name: 'banned' }],
+      ...SNIPPET,
+    });
+    fixture.traffic('banned', { ...LOGIN, denyHeaders: [{ name: 'X-Bot', patterns: ['.+'] }] });
+    fixture.traffic('banned', { nginx: { locationSnippet: 'if ($http_x_user = bob) { return 403; }' } });
+    fixture.listenerSet('above');
+    fixture.traffic('above', {
+      targetRefs: [{ group: 'gateway.networking.k8s.io', kind: 'ListenerSet', name: 'above' }],
+      ...OTHERS['snippet-limit'],
+    });
+    fixture.traffic('above', LOGIN);
     await fixture.start(1);
   });
 
   after(() => fixture.stop());
+
+  it("the limit of a ListenerSet's policy with a snippet counts the wrong passwords of a route's login", async () => {
+    expect(await statusesOf('above', WRONG, WRONG, WRONG)).to.deep.equal([401, 401, 429]);
+  });
+
+  it('a snippet sees the verified user, although an earlier snippet of its namespace preceded the login', async () => {
+    const forged = { ...passwordOf('bob'), 'x-user': 'ann' };
+    expect(await statusesOf('banned', passwordOf('ann'), forged)).to.deep.equal([200, 403]);
+  });
 
   for (const order of ['first', 'last'])
     describe(`with the login's policy created ${order}`, () => {
@@ -56,4 +81,120 @@ describe('a login and a list or limit in two policies of one route', function ()
         ).to.deep.equal([401, 401, 200, 200, 429, 200]);
       });
     });
+});
+
+describe('generated settings that are split among policies in several ways', function () {
+  this.timeout(120_000);
+
+  const ref = (name: string) => ({ backendRef: { name, port: 80 } });
+  const PARTS: Readonly<Record<string, object>> = {
+    list: { ipACL: { deny: ['192.0.2.0/24'], default: 'allow' } },
+    limit: limitBy('header:X-Client'),
+    bots: { denyHeaders: [{ name: 'X-Bot', patterns: ['.+'] }] },
+    banned: { denyHeaders: [{ name: 'X-User', patterns: ['bob'] }] },
+    body: { requestBody: { maxSize: '1Ki' } },
+    password: LOGIN,
+    service: { authentication: { service: ref('login') } },
+    filter: { filters: [{ name: 'admin' }] },
+    rewriter: { requestRewriter: [['path', 'replace', '/v2/', '/']] },
+  };
+  /** A snippet precedes the controls of its own policy, so it keeps a policy to itself. */
+  const PAGE = { nginx: { locationSnippet: 'if ($uri = /page) { return 200 page; }' } };
+  const AUTH = { type: 'ExternalAuth', externalAuth: { protocol: 'HTTP', ...ref('external'), http: {} } };
+  const ANN = passwordOf('ann');
+  const PROBES = [
+    { path: '/a', headers: ANN },
+    { path: '/v2/admin', headers: ANN },
+    { path: '/a', headers: { ...passwordOf('bob'), 'x-user': 'ann' } },
+    { path: '/page', headers: {} },
+    { path: '/a', headers: { ...ANN, 'x-bot': '1' } },
+    { path: '/a', headers: { ...ANN, 'x-forwarded-for': '192.0.2.1' } },
+    { path: '/a', headers: ANN, method: 'POST', body: 'a'.repeat(2048) },
+    ...[1, 2, 3].map(() => ({ path: '/a', headers: { ...WRONG, 'x-client': 'guesser' } })),
+  ];
+  const VARIANTS = ['joined', 'split-a', 'split-b', 'split-c'];
+
+  const dice = new Dice(Number(process.env['STRESS_SEED'] ?? 1));
+  const rules = Array.from({ length: 25 }, () => ({
+    filters: dice.chance(30) ? [AUTH] : [],
+    owners: ['ListenerSet', 'HTTPRoute'].map((kind) => {
+      const other = dice.pick('bots', 'banned');
+      return {
+        kind,
+        phase: dice.pick('Early', 'Late'),
+        parts: Object.entries(PARTS).flatMap(([name, part]) =>
+          name !== other && dice.chance(45) ? part : [],
+        ),
+        snippets: dice.chance(30) ? [PAGE] : [],
+      };
+    }),
+  }));
+  const fixture = new AccessFixture();
+  let reached: string[] = [];
+
+  /** Each policy gets a random name and age. */
+  function attach(name: string, kind: string, specs: readonly object[]): void {
+    for (const [position, spec] of specs.entries()) {
+      const policy = k8s.manifest(
+        'TricksterTrafficPolicy',
+        `shop/p${dice.roll(100)}-${position}-${kind.toLowerCase()}-${name}`,
+        { targetRefs: [{ group: 'gateway.networking.k8s.io', kind, name }], ...spec },
+      );
+      const creationTimestamp = `2026-01-0${1 + dice.roll(3)}T00:00:00Z`;
+      fixture.object({ ...policy, metadata: { ...policy.metadata, creationTimestamp } });
+    }
+  }
+
+  before(async () => {
+    for (const name of ['app', 'login', 'external'])
+      fixture.service(name, ({ url, headers }, response) => {
+        reached.push([name, url, headers['x-user']].join(' '));
+        response.end();
+      });
+    fixture.filter(
+      'admin',
+      `export function onRequest({ url }) { if (url.pathname === '/admin') return new Response('', { status: 403 }); }`,
+    );
+    for (const [index, { filters, owners }] of rules.entries())
+      for (const variant of VARIANTS) {
+        const name = `${variant}-${index}`;
+        fixture.listenerSet(name, undefined, { filters });
+        for (const { kind, phase, parts, snippets } of owners) {
+          const groups = Map.groupBy(parts, () => (variant === 'joined' ? 0 : dice.roll(9)));
+          const specs = [...groups.values()].map((group) =>
+            group.reduce((all, one) => merged(all, one) as object),
+          );
+          attach(
+            name,
+            kind,
+            [...specs, ...snippets].map((spec) => ({ phase, ...spec })),
+          );
+        }
+      }
+    await fixture.start(1, { defaults: { filters: true } });
+  });
+
+  after(() => fixture.stop());
+
+  async function outcomesOf(name: string): Promise<string[]> {
+    const outcomes = [];
+    for (const [index, probe] of PROBES.entries()) {
+      reached = [];
+      const headers = { 'x-client': String(index), ...probe.headers };
+      const { status } = await fixture.send({ ...probe, host: `${name}.test`, headers });
+      outcomes.push([status, ...reached].join(', '));
+    }
+    return outcomes;
+  }
+
+  it('splitting, renaming or recreating a policy never changes which requests reach a login or a backend', async () => {
+    const statuses = new Set<string>();
+    for (const [index, rule] of rules.entries()) {
+      const expected = await outcomesOf(`joined-${index}`);
+      for (const outcome of expected) statuses.add(outcome.slice(0, 3));
+      for (const variant of VARIANTS.slice(1))
+        expect(await outcomesOf(`${variant}-${index}`), JSON.stringify(rule)).to.deep.equal(expected);
+    }
+    expect([...statuses]).to.have.members(['200', '401', '403', '413', '429']);
+  });
 });

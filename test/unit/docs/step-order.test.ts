@@ -11,8 +11,8 @@ const DEFINITIONS: readonly ControlDefinition[] = CONTROLS;
 
 /** These steps only register work that happens later: on the way to the backend, or on the response. */
 const DEFERRED = new Set(['waf', 'errorPages', 'responseRewriter']);
-/** They share a row with the rule's filters. */
-const AMONG_FILTERS = new Set(['Early', 'Late', 'answer']);
+/** The phases, and the steps that the rules below do not have. */
+const OTHERS = new Set(['Early', 'Late', 'answer', 'ExternalAuth', 'ExtensionRef']);
 
 const FILTER_TYPES: Readonly<Record<string, string>> = {
   cors: 'CORS',
@@ -35,7 +35,6 @@ const POLICY = {
   denyHeaders: [{ name: 'X-Bot', patterns: ['.*'] }],
   geoIP: { denyCountries: ['AQ'] },
   ipACL: { allow: ['10.0.0.0/8'] },
-  nginx: { locationSnippet: 'return 200;' },
 };
 const MIRROR = { type: 'RequestMirror', requestMirror: { backendRef } };
 const SET = { type: 'RequestHeaderModifier', requestHeaderModifier: { remove: ['X-Debug'] } };
@@ -64,9 +63,8 @@ describe(`the order of steps in ${PAGE}`, function () {
 
   const section = sectionOf(PAGE, "The order of a request's steps");
   const table = section.match(/^\| \d.*/gm)?.join('\n') ?? '';
-  const documented = Array.from(table.matchAll(/`(\w+)`/g), ([, name = '']) => name).filter(
-    (name) => !DEFERRED.has(name) && !AMONG_FILTERS.has(name),
-  );
+  const names = new Set(Array.from(table.matchAll(/`(\w+)`/g), ([, name = '']) => name));
+  const documented = [...names].filter((name) => !DEFERRED.has(name) && !OTHERS.has(name));
 
   it('names every control of a policy', () => {
     const fields = DEFINITIONS.flatMap(({ policy }) => policy?.field ?? []);

@@ -1,6 +1,6 @@
 /**
  * Compiles the list of steps that translation has computed for a rule (`orderSteps`). Nothing here changes their order.
- * The table "Order of steps" in docs/internals/data-plane.md shows that order, and which file handles each part.
+ * "Order of steps" in docs/internals/data-plane.md says which file handles each part.
  */
 import type { HttpRule } from '../../../shared/ir/http.js';
 import {
@@ -73,7 +73,7 @@ function compileGuarded(rule: Rule, slots: ControlSlots, services: FilterService
   const sources = controls.filter(authenticates).map((step) => ({
     slot: slots.slotOf(step.key),
     owner: step.owner,
-    position: removalPosition(steps.slice(0, steps.indexOf(step)), step.owner),
+    position: removalPosition(steps.slice(0, steps.indexOf(step)), step),
     keepsClaims: !controls.some(
       (one) => (one.phase ? one.phase === 'Early' : isTricksterFilter(one)) && isLessTrusted(step, one.owner),
     ),

@@ -8,6 +8,8 @@ import {
   authenticates,
   controlsOf,
   isControl,
+  isInSnippetPolicy,
+  type RuleControl,
   type RuleStep,
   TRUST_LEVELS,
   type TrustLevel,
@@ -37,16 +39,21 @@ export interface IdentitySource {
 /**
  * Returns the index of the step before which an authenticator's identity headers are removed. That is after the
  * header ACLs, snippets and services of more trusted owners. Otherwise a route could hide any header from those
- * steps by declaring it an identity header.
+ * steps by declaring it an identity header. The removal for a built-in login does not wait for a policy with a
+ * snippet, because a snippet can pass the client's value on as an identity.
  *
  * @param earlier the steps before the authenticator.
  */
-export function removalPosition(earlier: readonly RuleStep[], owner: TrustLevel): number {
-  const isTrustedReader = (step: RuleStep): boolean =>
+export function removalPosition(
+  earlier: readonly RuleStep[],
+  { owner, isSelfContained: isBuiltIn }: Pick<RuleControl, 'owner' | 'isSelfContained'>,
+): number {
+  const isTrustedReader = (step: RuleStep, index: number): boolean =>
     isControl(step) &&
     step.stage === 'access' &&
     step.isSelfContained !== true &&
-    TRUST_LEVELS.indexOf(step.owner) > TRUST_LEVELS.indexOf(owner);
+    TRUST_LEVELS.indexOf(step.owner) > TRUST_LEVELS.indexOf(owner) &&
+    !(isBuiltIn === true && isInSnippetPolicy(earlier, index));
   return earlier.findLastIndex(isTrustedReader) + 1;
 }
 
@@ -54,7 +61,7 @@ export function sourcesOf(
   services: readonly ExternalAuth[],
   steps: readonly RuleStep[] = [],
 ): readonly IdentitySource[] {
-  const position = removalPosition(steps, 'route');
+  const position = removalPosition(steps, { owner: 'route' });
   const hasService = controlsOf(steps).some((step) => authenticates(step) && step.isSelfContained !== true);
   const ofServices = services.flatMap(({ allowedRequestHeaders, allowedResponseHeaders }, index) => {
     // The client's value is kept in two cases. If the service both receives and returns the header, it verifies and

@@ -136,7 +136,9 @@ const FAMILIES: Readonly<
     if (name.includes('-')) return undefined;
     if (name === 'upgrade') return exchange.request.upgrade;
     const { fields } = exchange.request;
-    const source = isAdmitted && isIdentity(exchange, canonical) ? fields : requestFields;
+    // `requestFields` may be the copy that an earlier snippet made before the login.
+    const isSettled = isAdmitted || isVerifiedHeader(exchange.caller, canonical);
+    const source = isSettled && isIdentity(exchange, canonical) ? fields : requestFields;
     const spelling = spellingIn(source, name, canonical);
     guardHeader(fields, spelling);
     return headerIn(source, spelling);

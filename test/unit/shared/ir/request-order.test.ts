@@ -2,10 +2,9 @@ import { expect } from 'chai';
 
 import {
   isControl,
-  isPolicyFilter,
   isRequestModifier,
-  lateRewrites,
   orderResponseSteps,
+  type Phase,
   restricts,
   type RuleControl,
   type RuleFilter,
@@ -29,16 +28,24 @@ const CONTROLS: Readonly<Record<string, Pick<RuleControl, 'stage' | 'role' | 'is
   'policy-mirror': { stage: 'dispatch', role: 'edit' },
   response: { stage: 'dispatch', role: 'responder' },
   rewriter: { stage: 'request', role: 'edit' },
+  rule: { stage: 'request', role: 'guard' },
   'proxy-headers': { stage: 'forward', role: 'edit' },
 };
 
-/** Each word is a type of filter, or a control with an optional `@owner`. */
+/** Each word is a type of filter, or a control with an optional `@owner` and `:phase`. */
 function parse(text: string): readonly RuleStep[] {
   return (text.match(/\S+/g) ?? []).map((key, index): RuleStep => {
-    const [name = '', owner = 'route'] = key.split('@');
+    const [subject = '', phase] = key.split(':');
+    const [name = '', owner = 'route'] = subject.split('@');
     const control = CONTROLS[name];
     return control
-      ? { type: 'control', key, owner: owner as TrustLevel, ...control }
+      ? {
+          type: 'control',
+          key,
+          owner: owner as TrustLevel,
+          ...control,
+          ...(phase && { phase: phase as Phase }),
+        }
       : { type: name as RuleFilter['type'], index };
   });
 }
@@ -72,27 +79,62 @@ const CASES: Readonly<Record<string, readonly [controls: string, listed: string,
   'sends a direct response only after ExternalAuth': [
     'response rewriter',
     'external-auth rewrite',
-    'rewriter external-auth response rewrite',
+    'external-auth response rewriter rewrite',
   ],
-  'responds and rewrites only after the last TricksterFilter': [
-    'response rewriter script',
-    'external-auth rewrite',
-    'external-auth script rewriter response rewrite',
+  "runs a policy's filter after the last ExternalAuth, and before an ExtensionRef": [
+    'response rewriter script@gateway',
+    'request-headers external-auth script rewrite',
+    'request-headers external-auth script@gateway script response rewriter rewrite',
   ],
-  "shows a policy's filter the request before a modifier": [
-    'script',
-    'request-headers external-auth',
-    'script request-headers external-auth',
+  "runs Late edits before the rule's filters if none of those can refuse": [
+    'rewriter script',
+    'request-headers rewrite',
+    'script rewriter request-headers rewrite',
   ],
-  "rewrites before the rule's URLRewrite, and responds after a later ExternalAuth": [
-    'response rewriter',
-    'script rewrite external-auth',
-    'script rewriter rewrite external-auth response',
+  'gives an edit without a phase the position of a Late one': [
+    'rewriter:Late rewriter@gateway proxy-headers@gateway:Late script',
+    'rewrite script@route',
+    'script rewrite script@route rewriter@gateway rewriter:Late proxy-headers@gateway:Late',
   ],
-  "rewrites after the last TricksterFilter, and mirrors before the rule's modifier": [
-    'policy-mirror response rewriter',
-    'script request-headers script',
-    'script policy-mirror request-headers script response rewriter',
+  "mirrors before the Late edits and the rule's modifier": [
+    'policy-mirror script rewriter:Early',
+    'request-headers',
+    'rewriter:Early policy-mirror script request-headers',
+  ],
+  'gives each owner one turn, which ends with its Early edits': [
+    'rewriter:Early acl proxy-headers@gateway:Early rewriter@gateway:Early script@gateway:Early snippet@listener-set acl@gateway acl@operator',
+    '',
+    'acl@operator acl@gateway script@gateway:Early rewriter@gateway:Early acl snippet@listener-set rewriter:Early proxy-headers@gateway:Early',
+  ],
+  "lets a snippet's policy wait for the built-in checks that directly follow it": [
+    'snippet@gateway service@gateway acl password service',
+    '',
+    'acl password snippet@gateway service@gateway service seal',
+  ],
+  'does not let a snippet wait past an Early edit': [
+    'snippet@gateway script@gateway:Early acl',
+    '',
+    'snippet@gateway script@gateway:Early acl',
+  ],
+  "shows the class's request rule the request before the rule's modifiers": [
+    'rule@operator rewriter',
+    'rewrite script',
+    'rule@operator rewrite script rewriter',
+  ],
+  "runs the class's rewriter first among the Late rewrites": [
+    'rewriter@operator rewriter script rewriter@gateway:Early',
+    '',
+    'rewriter@gateway:Early script rewriter@operator rewriter',
+  ],
+  "has ExternalAuth check the class's rewrite": [
+    'rewriter@operator acl',
+    'external-auth script',
+    'acl rewriter@operator external-auth script',
+  ],
+  "shows the class's request rule the request before an Early rewrite": [
+    'rule@operator acl@gateway rewriter@gateway:Early acl',
+    '',
+    'acl@gateway rule@operator rewriter@gateway:Early acl',
   ],
   'removes credentials after the last authenticator': [
     'password service acl script',
@@ -119,23 +161,24 @@ const CASES: Readonly<Record<string, readonly [controls: string, listed: string,
     '',
     'limit@gateway:anonymous service limit@gateway:identified snippet seal',
   ],
+  "counts by identity after the edits of its owner's snippet": [
+    'limit service snippet',
+    '',
+    'limit:anonymous service snippet seal limit:identified',
+  ],
   "runs a Gateway's filter after a route's built-in checks": [
     'pages password script@gateway',
     '',
     'pages password seal script@gateway',
   ],
-  "runs a policy's filter before a listed one": [
-    'script@gateway',
-    'script external-auth',
-    'script@gateway script external-auth',
-  ],
+  "runs a policy's filter before a listed one": ['script@gateway', 'script', 'script@gateway script'],
   "runs a Gateway's filter before that of a route's policy": [
     'script script@gateway',
     '',
     'script@gateway script',
   ],
   "runs a Gateway's ACL before a route's service": ['service acl@gateway', '', 'acl@gateway service seal'],
-  'advances a guard only past less trusted owners': [
+  'keeps the order of the controls of one owner': [
     'snippet@operator snippet@gateway snippet@listener-set acl@gateway',
     '',
     'snippet@operator snippet@gateway acl@gateway snippet@listener-set',
@@ -153,16 +196,6 @@ describe('orderSteps', () => {
       expect(print(order(controls, listed))).to.equal(expected);
     });
 
-  const urlRewrites = [
-    [{ hostname: 'b.test' }, 'rewrite script rewriter'],
-    [{ hostname: 'b.test', path: { type: 'full', value: '/' } }, 'rewriter rewrite script'],
-  ] as const;
-  for (const [changes, expected] of urlRewrites)
-    it(`runs "${expected}" if a URLRewrite changes ${Object.keys(changes).join(' and ')}`, () => {
-      const listed = [...stepsOf({ filters: [{ type: 'rewrite', ...changes }] }), ...parse('script')];
-      expect(print(order('rewriter', '', { listed }))).to.equal(expected);
-    });
-
   it('removes the credentials of an authenticator that the rule skips', () => {
     expect(print(order('script', '', { skipsAuthenticator: true }))).to.equal('seal script');
   });
@@ -176,10 +209,11 @@ describe('orderSteps', () => {
 
 describe('orderConflicts', () => {
   const cases = [
-    ['script', 'external-auth', 'policy-filter'],
+    ['script', 'external-auth', 'unchecked-edit'],
     ['', 'script external-auth', 'listed-filter'],
     ['', 'external-auth script external-auth', 'listed-filter'],
-    ['rewriter', 'external-auth script', 'late-rewrite'],
+    ['rewriter', 'external-auth', 'unchecked-edit'],
+    ['rewriter:Early script@gateway', '', 'trusted-filter'],
     ['service script@gateway', '', 'trusted-filter'],
     ['snippet@listener-set script@gateway', '', 'trusted-filter'],
     ['page-service password script@gateway', '', 'trusted-filter'],
@@ -188,7 +222,8 @@ describe('orderConflicts', () => {
     ['page-service script@gateway script', '', ''],
     ['service@gateway snippet@gateway script@gateway', '', ''],
     ['service snippet script', '', ''],
-    ['rewriter', 'external-auth', ''],
+    ['rewriter:Late script:Early rewriter@operator', 'external-auth', ''],
+    ['policy-mirror rewriter script@gateway', 'request-headers script', ''],
     ['', 'external-auth script', ''],
   ] as const;
   for (const [controls, listed, expected] of cases)
@@ -209,25 +244,6 @@ describe('the steps of a rule', () => {
     const filters = [{ type: 'rewrite' }] as const;
     expect(stepsOf({ filters })).to.deep.equal(parse('rewrite'));
     expect(print(stepsOf({ filters, steps: parse('acl rewrite') }))).to.equal('acl rewrite');
-  });
-
-  const waiting = [
-    ['external-auth script', 'rewriter proxy-headers'],
-    ['external-auth', ''],
-    ['script', ''],
-  ] as const;
-  for (const [listed, expected] of waiting)
-    it(`have ${expected ? 'rewrites' : 'no rewrite'} after ExternalAuth with the filters "${listed}"`, () => {
-      const steps = order('response rewriter proxy-headers', listed);
-      expect(print(steps)).to.contain('proxy-headers');
-      expect(print(lateRewrites(steps))).to.equal(expected);
-    });
-
-  it("tell a policy's TricksterFilter from a listed one", () => {
-    const listed = parse('script external-auth').map((step) => ({ ...step, isListed: true }));
-    expect(print([...parse('acl script@gateway'), ...listed].filter(isPolicyFilter))).to.equal(
-      'script@gateway',
-    );
   });
 
   it('are classified by their effect on the request', () => {

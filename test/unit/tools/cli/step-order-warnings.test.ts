@@ -22,6 +22,11 @@ const REWRITER = 'requestRewriter: [[header, delete, X-User]]';
 const snippet = (text: string): string => `nginx: {locationSnippet: '${text}'}`;
 const policy = (settings: string, target = 'kind: HTTPRoute, name: shop'): string =>
   object('TricksterTrafficPolicy', 'p', `targetRefs: [{${target}}], ${settings}`);
+const second = (settings: string, target?: string) => policy(settings, target).replace('name: p', 'name: q');
+const ON_GATEWAY = 'kind: Gateway, name: web';
+const DENY_BOTS = 'denyHeaders: [{name: X-Bot, patterns: [a]}]';
+const OFFICE = 'ipACL: {allow: [10.0.0.0/8]}';
+const PASSWORD = 'authentication: {basic: {usersFrom: {name: users}, userHeader: X-User}}';
 const route = (filters: string, ofBackend = '', parent = 'name: web'): string =>
   object(
     'HTTPRoute',
@@ -34,6 +39,7 @@ const other = (body: string): string =>
   object('TricksterFilter', 'g', `source: 'export function onRequest({ url }) { ${body} }'`);
 const BLOCKER = other('if (url.pathname === "/admin") return new Response("", { status: 403 });');
 const BASE = [
+  JSON.stringify(k8s.secret('default/users', { ann: '{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=' })),
   object('GatewayClass', 'ours', 'controllerName: trickstercache.org/gateway-controller'),
   object(
     'Gateway',
@@ -80,7 +86,14 @@ describe('steps that see other data than expected', () => {
       'a snippet that reads the identity',
       'reads $http_x_user before',
       route(AUTH),
-      policy(snippet('proxy_set_header X-Remote $http_x_user;')),
+      policy(`phase: Early, ${snippet('proxy_set_header X-Remote $http_x_user;')}`),
+    ],
+    [
+      "a Gateway's snippet that reads the identity of a route's login",
+      '$http_x_user is not a verified user',
+      route(''),
+      policy(snippet('if ($http_x_user = bob) { return 403; }'), ON_GATEWAY),
+      second(`${DENY_BOTS}, ${PASSWORD}`),
     ],
     [
       'a token for the service',
@@ -105,24 +118,6 @@ describe('steps that see other data than expected', () => {
       route('', AUTH),
       policy("rateLimits: [{limit: 1, window: 1s, keys: ['header:x-user']}]"),
     ],
-    [
-      'a rewriter that sets a token',
-      'sets authorization before',
-      route(AUTH),
-      policy('requestRewriter: [[header, set, Authorization, a]]'),
-    ],
-    [
-      'a rewriter that expands a token',
-      'sets authorization before',
-      route(AUTH),
-      policy('requestRewriter: [[header, expand, Authorization, a]]'),
-    ],
-    [
-      'a snippet that sets a token',
-      'proxy_set_header that sets authorization before',
-      route(AUTH),
-      policy(snippet('proxy_set_header Authorization "Bearer a";')),
-    ],
     ['a mirror before a gRPC service', 'the mirror gets', route(MIRROR, GRPC)],
     [
       "a ListenerSet's service",
@@ -137,39 +132,110 @@ describe('steps that see other data than expected', () => {
       expect(exitCode).to.equal(1);
     });
 
-  it('validate only notes that a common order can open access', () => {
-    for (const objects of [
-      [route(`${REWRITE}, ${AUTH}`)],
-      [route(AUTH), policy('requestRewriter: [[path, replace, /admin/, /]]')],
-    ]) {
+  const MODIFIED = route(`${TAG}, ${SCRIPT}`);
+  const SET_TAG = 'requestRewriter: [[header, set, X-Tag, b]]';
+  const DENY_USER = 'denyHeaders: [{name: X-User, patterns: [bob]}]';
+  const SERVICE = `authentication: {service: {backendRef: {${APP}}, responseHeaders: [X-Token]}}`;
+
+  for (const [note, ...objects] of [
+    ['before ExternalAuth. This can open access', route(`${REWRITE}, ${AUTH}`)],
+    ['request rewriter default/p after RequestHeaderModifier', MODIFIED, policy(SET_TAG)],
+    ['if the filter relies on that edit', route(SCRIPT), policy(`phase: Late, ${REWRITER}`)],
+    [
+      'the mirror gets no header that the filter sets',
+      route(SCRIPT),
+      policy(`mirror: {backendRef: {${APP}}}`),
+    ],
+    ['which can override it', route(''), policy(SET_TAG), second(SET_TAG)],
+    [
+      'Both are Late',
+      route(''),
+      BLOCKER,
+      policy(`phase: Late, ${FILTERS}`, ON_GATEWAY),
+      second('filters: [{name: g}]'),
+    ],
+    ['A client must pass both in this order', route(''), policy(SERVICE), second(PASSWORD)],
+    ['checks the verified value of X-User', route(''), policy(DENY_USER), second(PASSWORD)],
+    [
+      'does not check the verified value of X-Token',
+      route(''),
+      policy(DENY_USER.replace('User', 'Token')),
+      second(SERVICE),
+    ],
+    [
+      'because its policy is newer',
+      route(''),
+      policy(snippet('return 204;')),
+      second(snippet('return 403;')),
+    ],
+    [
+      'so that it precedes a login',
+      route(''),
+      policy(`${OFFICE}, ${snippet('return 204;')}`),
+      second(PASSWORD),
+    ],
+    [
+      'its own responses need no such check',
+      route(''),
+      policy(snippet('return 204;'), ON_GATEWAY),
+      second(`${DENY_BOTS}, ${PASSWORD}`),
+    ],
+  ] as const)
+    it(`validate only notes an order that the manifests do not show: ${note}`, () => {
       const { text, exitCode } = validate(objects);
-      expect(text).to.match(/note: .*before ExternalAuth. This can open access/);
+      expect(
+        text.split('\n').find((line) => line.includes(note)),
+        text,
+      ).to.contain('note: HTTPRoute');
       expect(exitCode, text).to.equal(0);
-    }
+    });
+
+  it('validate has no note about steps that do not affect each other', () => {
+    for (const objects of [
+      [MODIFIED, policy(REWRITER)],
+      [route(''), policy(SET_TAG), second(REWRITER)],
+      [route(''), policy(OFFICE), second(PASSWORD)],
+      [route(''), policy(snippet('add_header X-A b;'), ON_GATEWAY), second(`${DENY_BOTS}, ${PASSWORD}`)],
+      [route(''), policy(snippet('return 204;'), ON_GATEWAY), second(PASSWORD)],
+    ])
+      expect(validate(objects).text).to.match(/^\d+ objects, no problem/);
+  });
+
+  it("validate warns about a class's rewriter that sets a token before ExternalAuth", () => {
+    directory.write(
+      'config.yml',
+      '{kubernetes: {defaults: {req_rewriter_name: a}}, request_rewriters: {a: {instructions: [[header, set, Authorization, a]]}}}',
+    );
+    expect(validate([route(AUTH)]).text).to.contain('sets authorization before');
   });
 
   const PASSING = `nginx: {serverSnippets: [{snippet: 'location /a { proxy_set_header X-Tenant a; proxy_pass http://app.default.svc; }'}]}`;
-  const HEADER = snippet('proxy_set_header X-A 1;');
-  const second = (settings: string, target?: string) =>
-    policy(settings, target).replace('name: p', 'name: q');
+  const HEADER = snippet('proxy_set_header Authorization a;');
   const SET_PHASE = 'In the spec of TricksterTrafficPolicy default/p, set "phase: ';
-  const WAITING = route(`${AUTH}, ${SCRIPT}`);
 
   for (const [name, edit, ...objects] of [
     ['a filter without a phase', SET_PHASE, route(AUTH), policy(FILTERS)],
-    ['a rewriter that waits for a filter', SET_PHASE, WAITING, policy(REWRITER)],
-    ['proxy_set_header that waits for a filter', SET_PHASE, WAITING, policy(HEADER)],
+    ['a rewriter of a header that the service returns', SET_PHASE, route(AUTH), policy(REWRITER)],
+    ['a rewriter of the path', SET_PHASE, route(AUTH), policy('requestRewriter: [[path, set, /a]]')],
+    ['a rewriter of any header of a gRPC service', SET_PHASE, route(GRPC), policy(SET_TAG)],
+    [
+      'proxy_set_header with a variable',
+      SET_PHASE,
+      route(AUTH),
+      policy(snippet('proxy_set_header X-A $http_x_user;')),
+    ],
+    ['proxy_set_header of a header that the service receives', SET_PHASE, route(AUTH), policy(HEADER)],
     [
       'proxy_set_header in two phases',
       'set the same phase',
-      WAITING,
+      route(AUTH),
       policy(`phase: Early, ${HEADER}`),
       second(`phase: Late, ${HEADER}`),
     ],
     [
       'a Host from a variable',
       'use proxy_set_header',
-      WAITING,
+      route(AUTH),
       policy(snippet('set $best_http_host a.test;')),
     ],
     ['the headers for proxy_pass', `${SET_PHASE}Late"`, route(AUTH), policy(PASSING)],
@@ -228,7 +294,7 @@ describe('steps that see other data than expected', () => {
 
   it('validate accepts the unambiguous forms', () => {
     for (const objects of [
-      [route(AUTH), policy(REWRITER)],
+      [route(AUTH), policy(SET_TAG)],
       [route(`${AUTH}, ${SCRIPT}, ${TAG}, ${MIRROR}`)],
       ...['Early', 'Late'].map((phase) => [
         route(AUTH),
@@ -236,7 +302,7 @@ describe('steps that see other data than expected', () => {
       ]),
       [route(AUTH), policy(`phase: Late, ${PASSING}`)],
       [route(MIRROR, AUTH)],
-      [route(AUTH), policy(snippet('proxy_set_header Authorization $http_authorization;'))],
+      [route(AUTH), policy(snippet('proxy_set_header X-A 1;'))],
       [
         route('', AUTH.replace('http: {', 'http: {allowedHeaders: [X-User], ')),
         policy("rateLimits: [{limit: 1, window: 1s, keys: ['header:x-user']}]"),

@@ -63,7 +63,7 @@ const redirects = Type.Optional(
 const phase = Type.Optional(
   oneOf(['Early', 'Late'], {
     description:
-      "When the policy's filters, requestRewriter and proxy_set_header run. Early runs them before the rule's filters, so ExternalAuth checks their edits. Late runs them after the rule's last ExternalAuth, so they see its identity.",
+      "When the policy's filters, requestRewriter and proxy_set_header run. Early runs them after the logins of the policy's owner, so ExternalAuth checks their edits. Late runs them after ExternalAuth, so they see its identity. Defaults to Late, but a rule with ExternalAuth requires the choice.",
   }),
 );
 

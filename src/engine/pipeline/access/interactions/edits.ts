@@ -1,5 +1,4 @@
-/** Records, reverts and overrides the edits of steps. All wrapped steps are synchronous. */
-import type { HttpFilter } from '../../../../shared/ir/http-filter.js';
+/** Records and reverts the edits of steps. All wrapped steps are synchronous. */
 import { isVerifiedHeader } from '../../exchange/authentication/caller.js';
 import {
   changedHeaders,
@@ -121,29 +120,4 @@ export function withoutFilterEdits(limit: ControlSlot, others: OtherLimits | und
       return limit.control.admitBy(exchange, request, others);
     },
   };
-}
-
-function replacedHeaders(filter: HttpFilter): readonly string[] {
-  if (filter.type !== 'request-headers') return [];
-  return [...filter.set.map(({ name }) => name), ...filter.remove].map((name) => name.toLowerCase());
-}
-
-/**
- * Wraps a policy's rewrite so that the edits of the rule's `filter` take precedence, even if the rewrite runs later
- * because it follows a TricksterFilter.
- */
-export function keepingEditsOf(filter: HttpFilter, step: RequestStep): RequestStep {
-  if (filter.type === 'rewrite')
-    return withSnapshot(step, ({ request }) => {
-      request.authority = filter.hostname ?? request.authority;
-    });
-  if (filter.type !== 'request-headers') return step;
-  const names = replacedHeaders(filter);
-  const added = filter.add.map(({ name, value }) => [name.toLowerCase(), value] as const);
-  return withSnapshot(step, ({ request: { fields } }, before) => {
-    copyHeaders(before.fields, fields, names);
-    for (const [name, value] of added)
-      if (before.fields.getAll(name).join().includes(value) && !fields.getAll(name).join().includes(value))
-        fields.add(name, value);
-  });
 }

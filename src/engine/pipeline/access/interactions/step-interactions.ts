@@ -6,7 +6,6 @@ import { type ExternalAuth, type HttpFilter, receivesHeader } from '../../../../
 import {
   authenticates,
   controlsOf,
-  isBefore,
   isControl,
   isTricksterFilter,
   type RuleControl,
@@ -23,7 +22,6 @@ import { listsHeader, maySetHeader } from '../identity-headers.js';
 import { keepingUrlOf } from '../trust-steps.js';
 import {
   alwaysContinue,
-  keepingEditsOf,
   recordingEdits,
   recordingReads,
   rewritingUrlOnce,
@@ -81,22 +79,16 @@ export class StepInteractions {
   #control(step: RuleControl, position: number): RequestStep {
     if (step.role === 'limit') return this.#limit(step, position);
     const slot = this.#slotOf(step.key);
-    const own = this.#keepingUrl(step, step.phase ? this.#reroutable(step, position, slot) : slot);
+    const isEarly = step.phase === 'Early';
+    const own = this.#keepingUrl(step, isEarly ? this.#reroutable(step, position, slot) : slot);
     if (isTricksterFilter(step)) return this.#recorded(position, this.#tricksterFilter(step, position, own));
-    if (step.phase) return this.#recorded(position, own);
-    if (isBefore(step, 'request')) return own;
-    return this.#filtersIn(this.#steps.slice(0, position)).reduce(
-      (inner, filter) => keepingEditsOf(filter, inner),
-      own,
-    );
+    return isEarly ? this.#recorded(position, own) : own;
   }
 
-  /** A step with a `phase` may precede a snippet, which can send the request to another rule that has the same step. */
+  /** An `Early` step may precede a snippet, which can send the request to another rule that has the same step. */
   #reroutable(step: RuleControl, position: number, run: RequestStep): RequestStep {
-    const once = step.stage === 'request' && step.phase === 'Early' ? rewritingUrlOnce(step.key, run) : run;
-    const mayReroute = controlsOf(this.#steps.slice(position)).some(
-      (one) => one.role === 'router' && isBefore(one, 'filter'),
-    );
+    const once = step.stage === 'request' ? rewritingUrlOnce(step.key, run) : run;
+    const mayReroute = controlsOf(this.#steps.slice(position)).some(({ role }) => role === 'router');
     return mayReroute ? undoneOnReroute(once) : once;
   }
 
@@ -192,10 +184,9 @@ export class StepInteractions {
   }
 
   #servicesAfter(position: number): readonly ExternalAuth[] {
-    return this.#filtersIn(this.#steps.slice(position + 1)).filter((one) => one.type === 'external-auth');
-  }
-
-  #filtersIn(steps: readonly RuleStep[]): readonly HttpFilter[] {
-    return steps.flatMap((one) => ('index' in one ? (this.#rule.filters[one.index] ?? []) : []));
+    return this.#steps
+      .slice(position + 1)
+      .flatMap((one) => ('index' in one ? (this.#rule.filters[one.index] ?? []) : []))
+      .filter((one) => one.type === 'external-auth');
   }
 }
