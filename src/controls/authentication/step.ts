@@ -74,7 +74,10 @@ export const authenticationStep: ControlStep<Authentication> = {
       return step.isSelfContained === true ? withAllCredentials(authenticator) : authenticator;
     });
     const [only] = all;
-    return new AuthenticationGuard(only && all.length === 1 ? only : new Combined(satisfy, all), observeOnly);
+    const authenticator = only && all.length === 1 ? only : new Combined(satisfy, all);
+    // OpenID Connect serves its callback and logout paths.
+    const readsPath = ways.some((way) => way.type === 'oidc' || (way.type === 'auth-request' && way.snippet));
+    return Object.assign(new AuthenticationGuard(authenticator, observeOnly), { readsPath });
   },
   createMemory: ({ ways }, previous) =>
     ways

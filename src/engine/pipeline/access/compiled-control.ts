@@ -22,6 +22,8 @@ export interface CompiledControl {
   readonly identityFields?: IdentityFields;
   /** The credentials that an authenticator reads. They are hidden from less trusted steps and from the backend. */
   readonly credentials?: CredentialSource | undefined;
+  /** Set if an authenticator can decide by the path that a snippet has rewritten, and not only by the client's. */
+  readonly readsPath?: boolean;
   /** Whether the control reads the caller or an identity header, and so has to run after authentication. */
   needsIdentity?(isIdentityHeader: (name: string) => boolean): boolean;
   /** The request headers in the key of a rate limit. */

@@ -79,10 +79,27 @@ export class StepInteractions {
   #control(step: RuleControl, position: number): RequestStep {
     if (step.role === 'limit') return this.#limit(step, position);
     const slot = this.#slotOf(step.key);
+    if (step.role === 'authenticator') return this.#login(step, position, slot);
     const isEarly = step.phase === 'Early';
     const own = this.#keepingUrl(step, isEarly ? this.#reroutable(step, position, slot) : slot);
     if (isTricksterFilter(step)) return this.#recorded(position, this.#tricksterFilter(step, position, own));
     return isEarly ? this.#recorded(position, own) : own;
+  }
+
+  /**
+   * A snippet can send the request to another rule that has the same login. That login is skipped if it would check the
+   * same request again: the same steps precede it, and none of them can edit the request by its path.
+   */
+  #login(step: RuleControl, position: number, slot: ControlSlot): RequestStep {
+    const run = this.#keepingUrl(step, slot);
+    const earlier = controlsOf(this.#steps.slice(0, position));
+    if (earlier.some(({ role, phase }) => phase === 'Early' || role === 'router')) return run;
+    const editors = earlier.filter(({ role }) => role === 'guard' || role === 'authenticator');
+    const pass = [...editors, step].map(({ key }) => key).join();
+    return {
+      run: (exchange) =>
+        slot.control?.readsPath === true || exchange.isFirstPass(pass) ? run.run(exchange) : CONTINUE,
+    };
   }
 
   /** An `Early` step may precede a snippet, which can send the request to another rule that has the same step. */
