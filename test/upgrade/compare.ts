@@ -9,15 +9,19 @@ import { resolve } from 'node:path';
 
 import { parse } from 'yaml';
 
+import { validateCommand } from '../../src/tools/cli/validate-command.js';
+import * as k8s from '../support/manifests.js';
 import { TemporaryDirectory } from '../support/temporary-directory.js';
 import { generatedScenarios } from './generated-scenarios.js';
-import type { Outcome, Scenario } from './scenario.js';
+import { orderScenarios } from './order-scenarios.js';
+import type { Outcome, Scenario, Site } from './scenario.js';
 import { goldenScenarios, manualScenarios } from './written-scenarios.js';
 
 interface Intended {
   readonly site: string;
   readonly request?: string;
   readonly change: string;
+  readonly validate?: string;
   readonly corrects: string;
 }
 
@@ -64,6 +68,7 @@ process.on('exit', () => {
 });
 const scenarios: readonly Scenario[] = [
   ...generatedScenarios(Number(STRESS_SEED), Number(STRESS_SITES)),
+  ...orderScenarios(Number(STRESS_SEED), 6 * Number(STRESS_SITES)),
   ...manualScenarios(resolve(PREVIOUS), directory),
   ...goldenScenarios(resolve(PREVIOUS)),
 ]
@@ -77,20 +82,49 @@ mkdirSync(OUTPUT, { recursive: true });
 writeFileSync(`${OUTPUT}/scenarios.json`, JSON.stringify(scenarios));
 const [previous, current] = await Promise.all([record(PREVIOUS, 'previous'), record(CURRENT, 'current')]);
 
+const reports = new Map<Scenario, readonly string[]>();
+
+/** What `validate` of this checkout prints about the routes of a site. */
+function validationOf(site: Site): string {
+  const scenario = scenarios.find((one) => one.sites.includes(site));
+  if (!scenario) return '';
+  const lines = reports.getOrInsertComputed(scenario, () => {
+    const objects = [...scenario.common, ...scenario.sites.flatMap((one) => one.objects)];
+    const config = directory.write('config.yaml', JSON.stringify(scenario.configuration ?? {}));
+    return validateCommand([directory.write('objects.yaml', k8s.jsonOf(objects))], { config }).text.split(
+      '\n',
+    );
+  });
+  const routes = site.objects
+    .filter(({ kind }) => /^(HTTPRoute|Ingress)$/.test(kind))
+    .map(
+      ({ kind, metadata }) => new RegExp(`: ${kind} ${metadata.namespace ?? 'default'}/${metadata.name}[ :]`),
+    );
+  return lines.filter((line) => routes.some((route) => route.test(line))).join('\n');
+}
+
 const intended = (parse(readFileSync('test/upgrade/intended.yaml', 'utf8')) ?? []) as readonly Intended[];
 const uses = new Map(intended.map((entry) => [entry, 0]));
 const sites = scenarios.flatMap((scenario) => scenario.sites);
 const failures: string[] = [];
 let passed = 0;
-for (const { name, probes } of sites) {
+/** The names of the sites that differ, and of those among them that now respond only with 500. */
+const [changed, closed] = [new Set<string>(), new Set<string>()];
+for (const one of sites) {
+  const { name, probes } = one;
   const earlierFailures = failures.length;
   const differences = probes.flatMap((probe, index) =>
     changesOf(previous[name]?.[index], current[name]?.[index]).map((found) => ({ probe, found })),
   );
+  if (differences.length > 0) changed.add(name);
+  if (differences.length > 0 && current[name]?.every(({ status }) => status === '500')) closed.add(name);
   for (const { probe, found } of differences) {
     const entry = intended.find(
-      ({ site, request = '', change }) =>
-        matches(site, name) && matches(request, probe.name) && matches(change, found),
+      ({ site, request = '', change, validate }) =>
+        matches(site, name) &&
+        matches(request, probe.name) &&
+        matches(change, found) &&
+        (validate === undefined || matches(validate, validationOf(one))),
     );
     if (entry) uses.set(entry, (uses.get(entry) ?? 0) + 1);
     else failures.push(`${name} | ${probe.name} | ${found}`);
@@ -104,6 +138,10 @@ for (const [family, members] of Map.groupBy(sites, ({ name }) => name.split(/[ -
   const hits = outcomes.filter(({ cache }) => cache === 'hit').length;
   console.log(
     `${family}: ${members.length} sites, ${outcomes.length} requests, ${served} served, ${hits} cache hits`,
+  );
+  const among = (names: ReadonlySet<string>): number => members.filter(({ name }) => names.has(name)).length;
+  console.log(
+    `  ${members.length - among(changed)} unchanged, ${among(closed)} newly closed, ${among(changed) - among(closed)} changed otherwise`,
   );
   // Two gateways that serve nothing would agree too.
   if (ONLY === '' && served < outcomes.length / 5)
