@@ -212,7 +212,7 @@ stall_rollout() {
   await has_two_ready_pods
   git -C ~/my-gateway restore --source HEAD~ .
   release revert
-  expect_only Deployment trickster-gateway
+  await has_two_pods
 }
 
 # A ListenerSet without its certificate degrades the team's Application.
