@@ -215,23 +215,28 @@ stall_rollout() {
   await has_two_pods
 }
 
-# A ListenerSet without its certificate degrades the team's Application.
+# A ListenerSet without its certificate degrades its Application.
 lack_certificate() {
-  git -C ~/shop commit --quiet --allow-empty --message unchanged
-  refresh
-  synced shop shop
-  cat >~/shop/listeners.yaml <<YAML
+  git init --quiet --initial-branch main ~/team
+  cat >~/team/listeners.yaml <<YAML
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata: { name: shared, namespace: shop }
+spec:
+  gatewayClassName: trickster
+  listeners: [{ name: http, port: 80, protocol: HTTP, hostname: shared.example.net }]
+  allowedListeners: { namespaces: { from: Same } }
+---
 apiVersion: gateway.networking.k8s.io/v1
 kind: ListenerSet
 metadata: { name: team, namespace: shop }
 spec:
-  parentRef: { name: shop }
+  parentRef: { name: shared }
   listeners:
-    - { name: https, port: 443, protocol: HTTPS, hostname: team.example.com, tls: { certificateRefs: [{ name: team }] } }
+    - { name: https, port: 443, protocol: HTTPS, hostname: team.example.net, tls: { certificateRefs: [{ name: team }] } }
 YAML
-  sed -i 's/route.yaml/&, listeners.yaml/' ~/shop/kustomization.yaml
-  sed -i 's/^  gatewayClassName: .*/&\n  allowedListeners: { namespaces: { from: Same } }/' ~/shop/sample.yaml
-  commit shop listeners
-  await is_unhealthy shop "$(head_of shop)"
-  report shop | matches '^ListenerSet/team \w+ Degraded'
+  commit team listeners
+  route_objects | sed 's/my-gateway/team/; s/name: trickster-gateway/name: team/' | with_local_server | kubectl apply -f -
+  await is_unhealthy team "$(head_of team)"
+  report team | matches '^ListenerSet/team \w+ Degraded'
 }
