@@ -39,8 +39,10 @@ apply_change() {
   fi
 }
 
+# create_site [INGRESS_CLASS]
 create_site() {
-  k apply -f test/e2e/fixtures/origin.yaml -f test/e2e/procedures/site.yaml
+  sed "s/ingressClassName: trickster/ingressClassName: ${1:-trickster}/" test/e2e/procedures/site.yaml |
+    k apply -f test/e2e/fixtures/origin.yaml -f -
   eventually request 'http://any/?cc=no-store' --host shop.example.com --at every --status 200
   eventually request http://any/ --host staff.example.com --at every --status 403
   eventually address

@@ -66,7 +66,7 @@ describe('GatewayProcess on files', function () {
   const optionsOf = () =>
     parseOptions(
       stringify({
-        kubernetes: { defaults: { addressing: 'pool' } },
+        kubernetes: { defaults: { addressing: 'pool' }, settle_time: '0s' },
         mgmt: { listen_port: mgmtPort },
         metrics: { listen_address: '127.0.0.1', listen_port: metricsPort },
         logging: { log_level: 'silent' },

@@ -13,7 +13,9 @@ commands:
       # The upgrade must keep the values that the file does not name.
       rm ~/my-gateway/values.yaml
       wait_for_rollout
-      create_site
+      # The chart's class controls also cover its IngressClass, so the public Ingress gets another one.
+      sed 's/name: trickster$/name: public/' config/manager/ingress-class.yaml | kubectl create -f -
+      create_site public
       expect_customized trickster-gateway-previous
     timeout: 300
   - run: in-use "http://$(address)/?cc=no-store" shop.example.com staff.example.com 403 shop

@@ -1,9 +1,4 @@
 commands:
-  # The chart's class controls now cover its IngressClass. As the changelog says, the public Ingress gets another one.
-  - run: |
-      . ../walks.sh
-      sed 's/name: trickster$/name: public/' config/manager/ingress-class.yaml | kubectl create -f -
-      k patch ingress shop -p '{"spec":{"ingressClassName":"public"}}'
   - run: |
       . ../walks.sh
       mkdir -p ~/my-gateway
