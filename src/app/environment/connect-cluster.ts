@@ -112,13 +112,11 @@ function findMissing(
   const unread = describeGaps(
     (cluster.gaps ?? []).filter(({ blocksChanges, state }) => blocksChanges && state === 'unreadable'),
   );
-  // Read-only replicas keep no record, so the others may have started a class that this one may not.
-  const classes = options.isReadOnly ? closedClasses : [];
   const missing = [
     ...listeners(false),
     ...unread,
     ...findMissingConfigMap(events, options.ingress.nginxConfigMap),
-    ...classes,
+    ...closedClasses,
   ];
   if (missing.length === 0) return missing;
   const reason = rollout.poll();

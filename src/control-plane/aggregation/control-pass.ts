@@ -43,7 +43,7 @@ export interface PassOutcome {
   readonly events: readonly PlannedEvent[];
   readonly infrastructure: readonly PlannedService[];
   readonly obsoleteServices: Translation['obsoleteServices'];
-  /** Describes the adopted classes that a check keeps from starting. */
+  /** Describes the adopted classes that are closed here, and that other replicas may serve. */
   readonly closedClasses?: readonly string[];
   /** Absent if the configuration is not served. */
   readonly planHostRecord?: Translation['planHostRecord'];

@@ -18,7 +18,7 @@ import {
   isNamedLikeNginx,
   isNginxConfigMap,
 } from '../apis/ingress/former-controller.js';
-import type { Ingress } from '../apis/ingress/ingress.js';
+import { classNameOf, type Ingress } from '../apis/ingress/ingress.js';
 import { NGINX_CONTROLLER } from '../apis/ingress/ingress-class.js';
 import { keyOf } from '../apis/meta.js';
 import { gapOf } from '../apis/source-gaps.js';
@@ -34,15 +34,19 @@ export type ClassProblems = ReadonlyMap<string, AnnotationProblem>;
 
 export interface ClassChecks {
   readonly problems: ClassProblems;
-  /** As `CLASS:CHECK`, sorted. A check is `ConfigMap`, or the exposure of the gateway's Service. */
+  /** As `CLASS:CHECK`, sorted. A check is `ConfigMap`, the exposure of the gateway's Service, or {@link UNRECORDED}. */
   readonly passed: readonly string[];
-  /** Describes each class with Ingresses that is closed by a check. */
+  /** Describes each closed class that replicas without a record may be serving. */
   readonly closed: readonly string[];
 }
 
 /** What is known of the checks that classes have passed. */
 export interface CheckHistory {
-  readonly record: { readonly hostnames: string; readonly passedChecks: readonly string[] | undefined };
+  readonly record: {
+    readonly text: string;
+    readonly hostnames: string;
+    readonly passedChecks: readonly string[] | undefined;
+  };
   /** By this process. */
   readonly passedChecks: readonly string[];
 }
@@ -55,6 +59,8 @@ interface Check {
 
 const NO_CHECKS: ClassChecks = { problems: new Map(), passed: [], closed: [] };
 const CONFIG_MAP_CHECK = 'ConfigMap';
+/** Marks a class that was closed when the record began. Read-only replicas may have passed its checks before. */
+const UNRECORDED = 'Unrecorded';
 
 export class AdoptedClasses {
   readonly #settings: IngressSettings;
@@ -85,15 +91,19 @@ export class AdoptedClasses {
       const passed = checks.filter(({ isPassed }) => isPassed || isServed());
       const warning = checks.find((one) => one.name === CONFIG_MAP_CHECK)?.problem;
       const problem = failed ?? (warning && { ...warning, isGuard: false });
-      return { name, problem, failed, passed: passed.map((one) => `${name}:${one.name}`) };
+      const mayBeServed = history.record.text === '' || known.has(`${name}:${UNRECORDED}`);
+      const closed =
+        failed && mayBeServed && this.#isInUse(name, cluster) ? [describeClosed(name, failed)] : [];
+      const names = [...passed.map((one) => one.name), ...closed.map(() => UNRECORDED)];
+      return { name, problem, closed, passed: names.map((one) => `${name}:${one}`) };
     });
-    // A restore may not have brought a class back yet.
-    const awaited = history.record.hostnames.startsWith(RESTORED_LINE)
-      ? [...known].filter((one) => !classes.some(({ metadata }) => one.startsWith(`${metadata.name}:`)))
-      : [];
-    const closed = results.flatMap(({ name, failed }) =>
-      failed && this.#isInUse(name, cluster) ? describeClosed(name, failed) : [],
-    );
+    // An IngressClass can be deleted and created again, and a restore may not have brought it back yet.
+    const awaited = [...known].filter((entry) => {
+      const name = entry.slice(0, entry.lastIndexOf(':'));
+      if (classes.some(({ metadata }) => metadata.name === name)) return false;
+      const namesIt = (one: Ingress): boolean => classNameOf(one) === name;
+      return history.record.text.startsWith(RESTORED_LINE) || cluster.Ingress.values().some(namesIt);
+    });
     const before = this.#checks;
     const problems = results.flatMap(({ name, problem }) =>
       problem ? [[name, shareStructure(before.problems.get(name), problem)] as const] : [],
@@ -104,7 +114,7 @@ export class AdoptedClasses {
     return (this.#checks = {
       problems: isSame ? before.problems : new Map(problems),
       passed: shareStructure(before.passed, [...awaited, ...results.flatMap(({ passed }) => passed)].sort()),
-      closed,
+      closed: results.flatMap(({ closed }) => closed),
     });
   }
 
@@ -183,8 +193,8 @@ export class AdoptedClasses {
     const [widest] = this.#servicesOf(ingressClass).toSorted((a, b) => exposureOf(b) - exposureOf(a));
     const check = { name: EXPOSURES[exposure] ?? '', problem: undefined, isPassed: false };
     if (!widest || exposureOf(widest) >= exposure) return [check];
-    // The writer of a record without checks has served every class whose hostnames it has, unless its former controller
-    // had only private load balancers.
+    // A record without the line `classes` is from a release that closed a class only behind private load balancers. That
+    // release has served any other class whose hostnames it recorded.
     const isPassed =
       record.passedChecks === undefined &&
       exposureOf(widest) > 0 &&

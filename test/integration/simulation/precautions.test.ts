@@ -12,6 +12,7 @@ import { scenario, type Stage } from '../../support/simulation/scenario.js';
 const [SHOP, NGINX] = ['shop-1', 'ingress-nginx'];
 const CONFIG_MAP = 'ingress-nginx-controller';
 const RECORD = 'trickster-gateway-hostnames';
+const KEY = 'v1.example.test_main-1';
 const LABELS = { 'app.kubernetes.io/name': NGINX, 'app.kubernetes.io/component': 'controller' };
 const INTERNAL = { 'networking.gke.io/load-balancer-type': 'Internal' };
 const SERVICES = {
@@ -83,9 +84,8 @@ class Site {
     const { api, simulation } = this.#stage;
     await this.#replica.stop('graceful');
     const path = pathOf('ConfigMap', simulation.teams.system, RECORD);
-    const key = 'v1.example.test_main-1';
-    const text = textAt(await api.get(path), 'data', key)!.replace(/^classes[^]*/m, '');
-    await api.patch(path, { type: 'merge', body: { data: { [key]: text } } });
+    const text = textAt(await api.get(path), 'data', KEY)!.replace(/^classes[^]*/m, '');
+    await api.patch(path, { type: 'merge', body: { data: { [KEY]: text } } });
   }
 }
 
@@ -230,16 +230,38 @@ describe('a precaution', () => {
     }),
   );
 
+  for (const isReadOnly of [true, false])
+    it(
+      `pauses a rollout from read-only to ${isReadOnly ? 'read-only' : 'writing'} replicas that would close a class`,
+      scenario(false, async (stage) => {
+        const site = await new Site(stage).install('public', 'internal');
+        await site.restart({}, { read_only: true });
+        const record = pathOf('ConfigMap', stage.simulation.teams.system, RECORD);
+        await stage.api.patch(record, { type: 'merge', body: { data: { [KEY]: '' } } });
+        await site.delete('Service', 'public');
+        expect(site.state).to.equal('served');
+        await announce(stage.simulation, [OLDER_POD]);
+        for (let start = 0; start < 2; start++) {
+          const replica = await site.restart({}, { read_only: isReadOnly });
+          expect(await probe(stage.simulation, replica)).to.match(
+            /IngressClass nginx: .*allow_public_address/,
+          );
+        }
+        const allowed = await site.restart({ allow_public_address: true }, { read_only: isReadOnly });
+        expect([site.state, await probe(stage.simulation, allowed)]).to.deep.equal(['served', 'ready']);
+      }),
+    );
+
   it(
-    'pauses a rollout of read-only replicas, which cannot record that a class was served',
+    'serves a class again whose IngressClass is deleted and created again',
     scenario(false, async (stage) => {
       const site = await new Site(stage).install('public', 'internal');
-      await site.restart({}, { read_only: true });
+      await site.restart();
       await site.delete('Service', 'public');
+      await site.delete('IngressClass', 'nginx', '');
+      await site.install();
+      await site.restart();
       expect(site.state).to.equal('served');
-      await announce(stage.simulation, [OLDER_POD]);
-      const replica = await site.restart({}, { read_only: true });
-      expect(await probe(stage.simulation, replica)).to.match(/IngressClass nginx: .*allow_public_address/);
     }),
   );
 });
