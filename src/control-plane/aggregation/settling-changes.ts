@@ -9,10 +9,18 @@ import { describeForeignPolicy, type ForeignPolicy } from '../apis/foreign-polic
 import { type Kind, KINDS } from '../apis/kinds.js';
 import { keyOf, type KubernetesObject } from '../apis/meta.js';
 import { type AnyObject, isOfKind } from '../apis/objects.js';
+import type { TricksterTrafficPolicy } from '../apis/policy/traffic/trickster-traffic-policy.js';
 import { restrictsAccess } from '../graph/checks/trickster-traffic-policy.js';
 import type { AnyRoute } from '../graph/nodes/kind-resolver.js';
-import { isRoute as isRouteOrIngress, type Route } from '../translation/foreign-routes.js';
-import { isSameRoute, sharesRequests } from './route-replacements.js';
+import { isRoute as isRouteOrIngress } from '../translation/foreign-routes.js';
+import {
+  isSuccessor,
+  policiesIn,
+  type Predecessors,
+  RouteSuccessors,
+  supersedes,
+  targetsOf,
+} from './successors.js';
 
 /** No change waits longer in a namespace that never settles, unless the settle time itself is longer. */
 const MAX_WAIT_MS = 30_000;
@@ -28,24 +36,26 @@ const NONE: readonly ForeignPolicy[] = [];
 
 /** A change that has not settled. `dueMs` is the latest time at which it does. */
 type Unsettled = { readonly dueMs: number } & (
-  | { readonly type: 'new route'; readonly route: AnyRoute & KubernetesObject }
-  | { readonly type: 'deleted route'; readonly route: Route; readonly isReplaced: boolean }
-  | { readonly type: 'deleted policy'; readonly policy: KubernetesObject }
-  | { readonly type: 'deleted foreign policy'; readonly policy: ForeignPolicy }
+  | { readonly type: 'new route'; readonly object: AnyRoute & KubernetesObject; predecessors: Predecessors }
+  | { readonly type: 'deleted policy'; readonly object: TricksterTrafficPolicy }
+  | { readonly type: 'deleted foreign policy'; readonly object: ForeignPolicy }
 );
 
 interface UnsettledNamespace {
   settlesAtMs: number;
   /** By {@link idOf}, or by the description of another implementation's policy. */
   readonly changes: Map<string, Unsettled>;
+  /** The key of the latest new access policy, by its targets. */
+  readonly newPolicies: Map<string, string>;
 }
 
 export class SettlingChanges {
   readonly #settleMs: number;
+  readonly #successors: RouteSuccessors;
   readonly #namespaces = new Map<string, UnsettledNamespace>();
   #observed = EMPTY_CLUSTER;
   #result = EMPTY_CLUSTER;
-  /** The kinds in which the result differs from the observed objects for another reason than before. */
+  /** The kinds whose waiting changes are no longer those of the last result. */
   readonly #outdated = new Set<string>();
   #clockMs = 0;
   /** Follows the clock, but never goes back. */
@@ -53,6 +63,7 @@ export class SettlingChanges {
 
   constructor(settleMs: number) {
     this.#settleMs = settleMs;
+    this.#successors = new RouteSuccessors(settleMs);
   }
 
   /** The time from the last snapshot until a change settles. Undefined if none waits. */
@@ -76,66 +87,58 @@ export class SettlingChanges {
     this.#clockMs = clockMs;
     const before = this.#observed;
     this.#observed = observed;
-    const changes = COUNTED_KINDS.flatMap((kind) =>
-      Array.from(changedKeys<AnyObject>(before[kind], observed[kind]), (key) => ({
-        old: before[kind].get(key),
-        next: observed[kind].get(key),
-      })),
-    );
-    const deleted = changes.flatMap(({ old, next }) => (old && !isSameObject(old, next) ? old : []));
+    this.#successors.beginSnapshot(this.#nowMs);
+    for (const kind of COUNTED_KINDS)
+      for (const key of changedKeys<AnyObject>(before[kind], observed[kind]))
+        this.#followObject(before[kind].get(key), observed[kind].get(key));
     this.#followForeign(before.foreignPolicies, observed.foreignPolicies);
-    const routes = deleted.filter((object) => this.#remove(object)).filter(isRouteOrIngress);
-    for (const route of routes) this.#keepDeleted(route);
-    for (const { old, next } of changes) if (next) this.#put(next, !isSameObject(next, old));
-    this.#keepReplaced(routes);
     this.#release();
     return (this.#result = this.#withUnsettled(before));
   }
 
-  /** Returns whether the object was in effect. */
-  #remove(object: AnyObject): boolean {
-    const { changes } = this.#unsettle(object);
-    this.#outdated.add(object.kind);
-    if (changes.delete(idOf(object))) return false;
-    if (isOfKind('TricksterTrafficPolicy', object) && restrictsAccess(object))
-      changes.set(idOf(object), { type: 'deleted policy', policy: object, dueMs: this.#latestMs });
-    return true;
-  }
-
-  /** A route that returns unchanged does not wait, as long as its deleted policies still apply. */
-  #keepDeleted(route: Route): void {
-    const { changes } = this.#unsettle(route);
-    // The oldest change comes first.
-    const policy = changes.values().find(({ type }) => type.endsWith('policy'));
-    const dueMs = policy?.dueMs ?? this.#latestMs;
-    changes.set(idOf(route), { type: 'deleted route', route, isReplaced: false, dueMs });
-  }
-
-  #put(object: AnyObject, isNew: boolean): void {
-    const changes = (isNew ? this.#unsettle(object) : this.#namespaces.get(namespaceOf(object)))?.changes;
-    if (!changes) return;
-    const id = idOf(object);
-    const known = changes.get(id);
-    if (isRoute(object) && mustWait(object, isNew, known)) {
-      const dueMs = known?.type === 'new route' ? known.dueMs : this.#latestMs;
-      changes.set(id, { type: 'new route', route: { ...object, isPending: true }, dueMs });
-    } else changes.delete(id);
-    this.#outdated.add(object.kind);
-  }
-
-  /** A route that is renamed, or an Ingress that is converted, serves until its successor does. Otherwise a broader route would get its requests. */
-  #keepReplaced(deleted: readonly Route[]): void {
-    for (const [namespace, routes] of Map.groupBy(deleted, namespaceOf)) {
-      const changes = this.#namespaces.get(namespace)?.changes ?? new Map<string, Unsettled>();
-      const pending = [...changes.values()].filter((one) => one.type === 'new route');
-      for (const route of routes) {
-        const known = changes.get(idOf(route));
-        const successor = pending.find((one) => sharesRequests(route, one.route));
-        if (known?.type !== 'deleted route' || !successor) continue;
-        const dueMs = Math.min(known.dueMs, successor.dueMs);
-        changes.set(idOf(route), { ...known, isReplaced: true, dueMs });
-      }
+  #followObject(old: AnyObject | undefined, next: AnyObject | undefined): void {
+    if (old && next && old.metadata.uid === next.metadata.uid) {
+      this.#edit(old, next);
+      return;
     }
+    if (old) this.#delete(old);
+    if (next) this.#create(next);
+  }
+
+  #create(object: AnyObject): void {
+    const { changes, newPolicies } = this.#unsettle(object);
+    changes.delete(idOf(object));
+    if (isOfKind('TricksterTrafficPolicy', object)) newPolicies.set(targetsOf(object), keyOf(object));
+    if (!isRoute(object)) return;
+    const pending = { ...object, isPending: true };
+    changes.set(idOf(object), {
+      type: 'new route',
+      object: pending,
+      predecessors: new Map(),
+      dueMs: this.#latestMs,
+    });
+  }
+
+  #edit(old: AnyObject, next: AnyObject): void {
+    if (!isRoute(old) || !isRoute(next)) return;
+    const changes = this.#namespaces.get(namespaceOf(next))?.changes;
+    const waiting = changes?.get(idOf(next));
+    if (waiting?.type === 'new route')
+      changes?.set(idOf(next), { ...waiting, object: { ...next, isPending: true } });
+    else this.#successors.noteChange(old, next, this.#result.TricksterTrafficPolicy);
+  }
+
+  #delete(object: AnyObject): void {
+    const { changes, newPolicies } = this.#unsettle(object);
+    // A route that was still waiting has never been served.
+    if (changes.delete(idOf(object))) return;
+    if (isRouteOrIngress(object))
+      this.#successors.noteChange(object, undefined, this.#result.TricksterTrafficPolicy);
+    if (!isOfKind('TricksterTrafficPolicy', object)) return;
+    if (newPolicies.get(targetsOf(object)) === keyOf(object)) newPolicies.delete(targetsOf(object));
+    if (!restrictsAccess(object)) return;
+    const deleted = { ...object, isDeleted: true };
+    changes.set(idOf(object), { type: 'deleted policy', object: deleted, dueMs: this.#latestMs });
   }
 
   #followForeign(before: readonly ForeignPolicy[] = NONE, after: readonly ForeignPolicy[] = NONE): void {
@@ -147,14 +150,18 @@ export class SettlingChanges {
       if (are.has(id)) continue;
       const { changes } = this.#unsettle(policy);
       if (policy.restriction)
-        changes.set(id, { type: 'deleted foreign policy', policy, dueMs: this.#latestMs });
+        changes.set(id, { type: 'deleted foreign policy', object: policy, dueMs: this.#latestMs });
     }
     this.#outdated.add(FOREIGN);
   }
 
   #unsettle(object: KubernetesObject): UnsettledNamespace {
     const name = namespaceOf(object);
-    const namespace = this.#namespaces.get(name) ?? { settlesAtMs: 0, changes: new Map() };
+    const namespace = this.#namespaces.get(name) ?? {
+      settlesAtMs: 0,
+      changes: new Map(),
+      newPolicies: new Map(),
+    };
     namespace.settlesAtMs = this.#nowMs + this.#settleMs;
     this.#namespaces.set(name, namespace);
     return namespace;
@@ -165,27 +172,48 @@ export class SettlingChanges {
   }
 
   #release(): void {
-    for (const [name, { settlesAtMs, changes }] of this.#namespaces) {
+    for (const [name, namespace] of this.#namespaces) {
+      const { settlesAtMs, changes } = namespace;
       for (const [id, change] of changes) {
-        if (Math.min(settlesAtMs, change.dueMs) > this.#nowMs) continue;
+        if (Math.min(settlesAtMs, change.dueMs) > this.#nowMs && !this.#isLikeEdit(change, namespace))
+          continue;
         changes.delete(id);
-        this.#outdated.add(change.type === 'deleted foreign policy' ? FOREIGN : objectOf(change).kind);
+        this.#outdated.add(change.type === 'deleted foreign policy' ? FOREIGN : change.object.kind);
       }
       if (settlesAtMs <= this.#nowMs) this.#namespaces.delete(name);
     }
+  }
+
+  #isLikeEdit(change: Unsettled, { changes, newPolicies }: UnsettledNamespace): boolean {
+    const { TricksterTrafficPolicy: policies } = this.#observed;
+    if (change.type === 'deleted foreign policy') return false;
+    if (change.type === 'deleted policy') {
+      const next = policies.get(newPolicies.get(targetsOf(change.object)) ?? '');
+      return next !== undefined && supersedes(next, change.object);
+    }
+    change.predecessors = this.#successors.predecessorsOf(change.object, change.predecessors);
+    return isSuccessor(change.object, change.predecessors, () => [
+      ...policiesIn(policies, namespaceOf(change.object)),
+      ...changes.values().flatMap((one) => (one.type === 'deleted policy' ? [one.object] : [])),
+    ]);
   }
 
   /** The objects of a kind keep their identity while nothing changes, because passes compare them by it. */
   #withUnsettled(before: ClusterSnapshot): ClusterSnapshot {
     const observed = this.#observed;
     const changes = [...this.#namespaces.values()].flatMap((one) => [...one.changes.values()]);
-    const standIns = Map.groupBy(changes.flatMap(standInOf), ({ kind }) => kind);
+    const standIns = Map.groupBy(
+      changes.flatMap((one): readonly KubernetesObject[] =>
+        one.type === 'deleted foreign policy' ? [] : [one.object],
+      ),
+      ({ kind }) => kind,
+    );
     const objectsOf = (kind: Kind): ReadonlyMap<string, KubernetesObject> => {
       if (before[kind] === observed[kind] && !this.#outdated.has(kind)) return this.#result[kind];
       const entries = standIns.get(kind)?.map((one) => [keyOf(one), one] as const);
       return entries ? updateMap<KubernetesObject>(observed[kind], entries) : observed[kind];
     };
-    const kept = changes.flatMap((one) => (one.type === 'deleted foreign policy' ? one.policy : []));
+    const kept = changes.flatMap((one) => (one.type === 'deleted foreign policy' ? one.object : []));
     const renewed =
       kept.length === 0 ? observed.foreignPolicies : [...(observed.foreignPolicies ?? []), ...kept];
     const foreignPolicies = this.#outdated.has(FOREIGN) ? renewed : this.#result.foreignPolicies;
@@ -199,27 +227,8 @@ export class SettlingChanges {
   }
 }
 
-function mustWait(route: AnyRoute, isNew: boolean, known: Unsettled | undefined): boolean {
-  if (!isNew) return known?.type === 'new route';
-  return known?.type !== 'deleted route' || !isSameRoute(known.route, route);
-}
-
-/** What the snapshot has under the key of the changed object. */
-function standInOf(change: Unsettled): readonly KubernetesObject[] {
-  if (change.type === 'deleted foreign policy') return [];
-  return change.type === 'deleted route' && !change.isReplaced ? [] : [objectOf(change)];
-}
-
-function objectOf(change: Unsettled): KubernetesObject {
-  return 'route' in change ? change.route : change.policy;
-}
-
 function isRoute(object: AnyObject): object is AnyRoute {
   return object.kind.endsWith('Route');
-}
-
-function isSameObject(object: KubernetesObject, other: KubernetesObject | undefined): boolean {
-  return other !== undefined && object.metadata.uid === other.metadata.uid;
 }
 
 function namespaceOf({ metadata }: KubernetesObject): string {

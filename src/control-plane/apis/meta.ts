@@ -32,6 +32,8 @@ export interface KubernetesObject {
   readonly failsOnlyHttp?: boolean;
   /** A new route that is not served yet, because its policy may still arrive. */
   readonly isPending?: boolean;
+  /** A deleted object that still applies. */
+  readonly isDeleted?: boolean;
   /** Stands for a policy that a restore has not brought back. Its targets fail closed. */
   readonly isAwaited?: boolean;
 }

@@ -216,7 +216,7 @@ export const kubernetesSection = section(
     settle_time: value(readWait, {
       default: '2s',
       meaning:
-        'A new route, and the deletion of an access policy, wait until no route or policy of the namespace has been created or deleted for this long, and at most 30 s or this time. `0s` applies both at once.',
+        'A new route, and the deletion of an access policy, wait until no route or policy of the namespace has been created or deleted for this long. No change waits more than 30 s, unless this time is longer. `0s` applies both at once.',
     }),
     read_only: value(readFlag, {
       default: false,

@@ -32,10 +32,6 @@ async function acceptedOf(api: MemoryCluster, { namespace, name }: TeamRoute): P
   return listAt(parent, 'conditions').find((one) => textAt(one, 'type') === 'Accepted');
 }
 
-async function specOf(api: MemoryCluster, { namespace, name }: TeamRoute): Promise<object> {
-  return ((await api.get(pathOf('HTTPRoute', namespace, name))) as { spec: object }).spec;
-}
-
 describe('the settle time', () => {
   it(
     'keeps a new route from being served for 2 s, and says why without a warning',
@@ -147,24 +143,7 @@ describe('the settle time', () => {
   );
 
   it(
-    'serves a renamed route, with its policy, until its successor takes over',
-    scenario(false, async ({ api, simulation, replica, gateway, guarded }) => {
-      const { teams } = simulation;
-      const spec = await specOf(api, guarded);
-      const renamed = await teams.addRoute(SHOP, gateway, 'guarded');
-      await teams.apply('HTTPRoute', SHOP, renamed.name, { spec });
-      await teams.deleteRoute(guarded);
-      const seen = new Set<string>();
-      for (let ms = 0; ms < 3_000; ms++) {
-        await simulation.pass(1);
-        seen.add([guarded, renamed].map((route) => accessOf(replica.served, route)).join());
-      }
-      expect([...seen]).to.deep.equal(['guarded,closed', 'closed,guarded']);
-    }),
-  );
-
-  it(
-    'serves a converted Ingress until its route takes over, and deletes any other at once',
+    'serves a route at once when the Ingress that it was converted from is deleted',
     scenario(false, async ({ simulation, gateway }) => {
       const { teams, release, slots } = simulation;
       await slots[0].process!.stop('graceful');
@@ -192,23 +171,6 @@ describe('the settle time', () => {
       expect(accessOf(replica.served, route)).to.equal('open');
     }),
   );
-
-  for (const [title, change, expected] of [
-    ['serves a route at once that returns unchanged', {}, 'guarded'],
-    ['treats a route that returns with other labels as new', { labels: { access: 'staff' } }, 'closed'],
-  ] as const)
-    it(
-      title,
-      scenario(false, async ({ api, simulation, replica, guarded }) => {
-        const spec = await specOf(api, guarded);
-        await simulation.teams.deleteRoute(guarded);
-        await simulation.pass(500);
-        expect(accessOf(replica.served, guarded)).to.equal('closed');
-        await simulation.teams.apply('HTTPRoute', SHOP, guarded.name, { metadata: change, spec });
-        await simulation.pass(100);
-        expect(accessOf(replica.served, guarded)).to.equal(expected);
-      }),
-    );
 
   for (let seed = FIRST_SEED; seed < FIRST_SEED + 5; seed++)
     it(

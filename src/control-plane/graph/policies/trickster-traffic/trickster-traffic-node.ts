@@ -49,6 +49,8 @@ export interface TricksterTrafficNode
   readonly restricts: boolean;
   /** It stands for a policy that a restore has not brought back. */
   readonly isAwaited: boolean;
+  /** It was deleted, and applies until its namespace has settled. */
+  readonly isDeleted: boolean;
   /** The policy for TCP, TLS and UDP listeners, if its only fault is a reference of a control that needs HTTP. */
   readonly forStreams?: TricksterTrafficNode | undefined;
 }
@@ -82,6 +84,7 @@ export function resolveTricksterTraffic(
         : tricksterTrafficConditions.refNotFound(missing),
     restricts,
     isAwaited: 'isAwaited' in policy,
+    isDeleted: 'isDeleted' in policy,
     checksAddress,
     httpOnlyFields,
     bodyCaps: findBodyCaps(policy, scope.settings),

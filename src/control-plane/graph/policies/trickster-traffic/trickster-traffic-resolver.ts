@@ -125,7 +125,7 @@ export class TricksterTrafficResolver {
 
 /**
  * An access policy fails closed. If it names a section that does not exist, the intended one is unknown, so
- * it closes the whole object.
+ * it closes the whole object. The section of a deleted policy may have been deleted with it.
  */
 function placementsOf(
   node: TricksterTrafficNode,
@@ -136,7 +136,7 @@ function placementsOf(
     const absence = missing[index];
     if (absence === undefined) return [{ key: target.key, node }];
     const key = wholeKeyOf(target);
-    if (!node.restricts || key === target.key) return [];
+    if (!node.restricts || node.isDeleted || key === target.key) return [];
     const refused = node.refused ?? tricksterTrafficConditions.targetNotFound(absence);
     return [{ key, node: { ...node, closes: true, refused, forStreams: undefined } }];
   });
