@@ -81,6 +81,7 @@ const PARTS: Table<Part> = {
   ...RULE_FILTERS,
   ...BESIDE_FILTERS,
   ...CACHES,
+  'rewriter-tag': { policy: { requestRewriter: [['header', 'set', 'X-Tag', '1']] } },
   'cache-purges': { cache: { invalidation: { purgeRequests: { allowFrom: ['127.0.0.0/8'] } } } },
   'cache-series': { cache: { provider: 'prometheus' } },
 };
@@ -241,7 +242,7 @@ function stepsSites(seed: number, randomSites: number): readonly Site[] {
   ]);
   const dice = new Dice(seed);
   const names = Object.keys(PARTS).filter(
-    (one) => !['waf', 'geoip', 'request-rule', 'listener-auth', 'cache-series'].includes(one),
+    (one) => !['waf', 'geoip', 'request-rule', 'listener-auth', 'cache-series', 'rewriter-tag'].includes(one),
   );
   const random = Array.from({ length: randomSites }, () =>
     Array.from({ length: 2 + dice.roll(4) }, () => {
@@ -249,7 +250,12 @@ function stepsSites(seed: number, randomSites: number): readonly Site[] {
       return partOf(name).policy && dice.chance(30) ? `listener:${name}` : name;
     }),
   );
-  const distinct = new Map([...systematic, ...random].map((features) => [features.join(), features]));
+  const distinct = new Map(
+    [...systematic, ['rewriter-tag', 'login', 'read-user'], ...random].map((features) => [
+      features.join(),
+      features,
+    ]),
+  );
   return [...distinct.values()].filter(isValidRule).map(stepsSite);
 }
 

@@ -43,11 +43,6 @@
   validate: is not a verified user|its own responses need no such check
   corrects: A snippet waits only for the built-in checks that directly follow its turn.
 
-- site: ^order
-  change: '^status: (200|302) -> (403|429)$'
-  validate: so that it precedes a login
-  corrects: The lists and limits of a snippet's policy precede the logins that the policy waits for.
-
 - site: ^order class-rule
   change: ''
   validate: runs request rule \S+ before
@@ -57,3 +52,14 @@
   change: '^(backend|status: (200|403) -> (200|403)$)'
   validate: so it has the last word|if the filter relies on that edit|which can override it|Both are Late
   corrects: Late rewrites follow the last step that can refuse.
+
+- site: ^steps limit-by-user backend-login$
+  request: escaped path
+  change: '^status: 200 -> 500$'
+  validate: IdentityNotAvailable
+  corrects: An escaped path fails like the plain one if a limit counts by the identity from a backendRef's ExternalAuth.
+
+- site: rewriter-tag.* login .*(listed-|read-user)
+  change: '^status: 500 -> '
+  validate: if the filter relies on that edit
+  corrects: A rewrite of headers that ExternalAuth does not use needs no phase beside an ExtensionRef.

@@ -119,7 +119,9 @@ function beforeFilter(first: Step, filter: Step): readonly Finding[] {
       ? note(`${order}, which sees its edits. This can open access if the filter checks the client's request`)
       : [];
   return isTricksterFilter(first) && first.phase === 'Late'
-    ? note(`${order}, which sees its edits. Both are Late, so set phase in both policies to choose`)
+    ? note(
+        `${order}, which sees its edits. Both are Late. This can open access if their order matters: make one Early in that case`,
+      )
     : [];
 }
 
