@@ -145,7 +145,7 @@ const matchesOf = perObject((route: Route): readonly Match[] => {
       destination: `${keyOf(route)} ${host}`,
     }));
   const { spec } = route;
-  const hostnames = 'hostnames' in spec && spec.hostnames?.length ? spec.hostnames : [''];
+  const hostnames = 'hostnames' in spec && spec.hostnames.length > 0 ? spec.hostnames : [''];
   const rules: readonly Rule[] = spec.rules ?? [];
   return rules.flatMap(({ name: ruleName, matches = [], backendRefs }) =>
     hostnames.flatMap((hostname) =>
