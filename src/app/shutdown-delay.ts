@@ -29,25 +29,31 @@ export async function awaitShutdownDelay(delay: ShutdownDelay, immediately: Abor
   const leftOf = (totalMs: number): number =>
     immediately.aborted ? 0 : Math.min(startedAt + totalMs - clock.now(), totalMs);
 
-  if (delay.staysReady && delayMs > 0) {
-    // A client that the load balancer sends back must still reach this pod, so the handover ends with the readiness.
-    // A replica that becomes ready later does not count, because the load balancer has yet to accept its node.
-    const readyMs = Math.max(delayMs - UNREADY_MS, delayMs / 2);
-    const isAlone = await findsNoOther(delay, Math.min(CHECK_MS, readyMs));
-    if (isAlone !== true && leftOf(readyMs) > 0) handOver(leftOf(readyMs));
-    if (leftOf(readyMs) > 0) await clock.sleep(leftOf(readyMs), immediately);
-    delay.turnUnready();
-  } else {
-    delay.turnUnready();
-    let isAlone = false;
-    while (leftOf(delayMs) > 0) {
-      isAlone = (await findsNoOther(delay, Math.min(CHECK_MS, leftOf(delayMs)))) ?? isAlone;
-      if (!isAlone) break;
-      await clock.sleep(Math.min(CHECK_MS, leftOf(delayMs)), immediately);
-    }
-    if (leftOf(delayMs) > 0) handOver(leftOf(delayMs));
-  }
+  const readyMs = delay.staysReady ? Math.max(delayMs - UNREADY_MS, delayMs / 2) : 0;
+  // A client that the load balancer sends back must still reach this pod, so this handover ends with the readiness.
+  const isHandedOver =
+    readyMs > 0 && (await findsNoOther(delay, Math.min(CHECK_MS, readyMs))) !== true && leftOf(readyMs) > 0;
+  if (isHandedOver) handOver(leftOf(readyMs));
+  if (leftOf(readyMs) > 0) await clock.sleep(leftOf(readyMs), immediately);
+  delay.turnUnready();
+  // A replica that became ready later gets the clients only now, so that the load balancer has had time to accept its node.
+  if (!isHandedOver) await handOverToNext(delay, () => leftOf(delayMs), immediately);
   if (leftOf(delayMs) > 0) await clock.sleep(leftOf(delayMs), immediately);
+}
+
+/** Hands the clients over as soon as another replica is ready, or at once if the replicas are unknown. */
+async function handOverToNext(
+  delay: ShutdownDelay,
+  leftMs: () => number,
+  immediately: AbortSignal,
+): Promise<void> {
+  let isAlone = false;
+  while (leftMs() > 0) {
+    isAlone = (await findsNoOther(delay, Math.min(CHECK_MS, leftMs()))) ?? isAlone;
+    if (!isAlone) break;
+    await delay.clock.sleep(Math.min(CHECK_MS, leftMs()), immediately);
+  }
+  if (leftMs() > 0) delay.handOver(leftMs());
 }
 
 /** The manifests pass both addresses. A pod with `hostNetwork` has the address of its node. */

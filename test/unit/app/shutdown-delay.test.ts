@@ -109,11 +109,12 @@ describe('readiness during a shutdown delay', () => {
       ['1 s: hand over in 29 s', '30 s: unready', '35 s: end'],
     ],
     [
-      'keeps the clients if the replacement is too new for the load balancer',
+      'hands over last if the replacement is too new for the load balancer',
       35_000,
       lists([SELF, UNREADY], [READY]),
-      ['30 s: unready', '35 s: end'],
+      ['30 s: unready', '30 s: hand over in 5 s', '35 s: end'],
     ],
+    ['keeps the clients without a replacement', 35_000, lists([SELF]), ['30 s: unready', '35 s: end']],
   ] as const)
     it(title, async () => {
       const { clock, events } = start({ delayMs, replicas, staysReady: true });
