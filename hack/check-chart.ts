@@ -493,7 +493,7 @@ const checks: readonly (readonly [name: string, check: () => Promise<void> | voi
       for (const [values, expected] of [
         ['service.type=LoadBalancer', 'Local'],
         ['service.externalTrafficPolicy=Cluster', 'Cluster'],
-        ['config.listeners.default.proxy_protocol=true,http3=true', 'Cluster'],
+        ['config.listeners.default.proxy_protocol=true,http3=true', 'Local'],
         ['config.listeners.80.proxy_protocol=true,config.listeners.443.proxy_protocol=true', 'Cluster'],
         ['config.listeners.default.proxy_protocol=true,service.externalTrafficPolicy=Local', 'Local'],
         ['config.listeners.default.proxy_protocol=true,config.listeners.80.proxy_protocol=false', 'Local'],

@@ -77,7 +77,7 @@ service:
   loadBalancerClass: ''
   loadBalancerSourceRanges: []
   # By default Local for the type LoadBalancer, which keeps the client's address. Cluster for other types, and if every
-  # TCP port has proxy_protocol in config.listeners.
+  # port is TCP and has proxy_protocol in config.listeners.
   externalTrafficPolicy: ''
   # PreferDualStack or RequireDualStack for IPv4 and IPv6.
   ipFamilyPolicy: ''

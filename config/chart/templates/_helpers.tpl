@@ -46,17 +46,18 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 
 {{- /*
 Local keeps the client's address. The PROXY protocol does too, and some load balancers also send its header to the health
-check port of Local, which then fails. A single port without the protocol still needs Local.
+check port of Local, which then fails. Local stays if any port lacks the protocol, which a UDP port always does.
 */ -}}
 {{- define "trickster-gateway.trafficPolicy" -}}
 {{- if .Values.service.externalTrafficPolicy }}{{ .Values.service.externalTrafficPolicy }}
 {{- else if eq .Values.service.type "LoadBalancer" }}
 {{- $listeners := (.Values.config).listeners | default dict }}
 {{- $ports := list ((.Values.service.targetPorts).http | default 80) ((.Values.service.targetPorts).https | default 443) }}
+{{- $policy := ternary "Cluster" "Local" (not .Values.http3) }}
 {{- range .Values.service.extraPorts }}
-{{- if ne (.protocol | default "TCP") "UDP" }}{{ $ports = append $ports (.targetPort | default .port) }}{{ end }}
+{{- if eq (.protocol | default "TCP") "UDP" }}{{ $policy = "Local" }}{{ end }}
+{{- $ports = append $ports (.targetPort | default .port) }}
 {{- end }}
-{{- $policy := "Cluster" }}
 {{- range $ports }}
 {{- $own := get $listeners (include "trickster-gateway.text" .) | default dict }}
 {{- if not (dig "proxy_protocol" ($listeners.default).proxy_protocol $own) }}{{ $policy = "Local" }}{{ end }}

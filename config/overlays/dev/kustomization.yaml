@@ -9,8 +9,9 @@ patches:
       - op: replace
         path: /spec/replicas
         value: 1
-      - op: remove
+      - op: add
         path: /spec/minReadySeconds
+        value: 0
       - op: add
         path: /spec/template/spec/containers/0/args/-
         value: --log-level=debug
