@@ -23,9 +23,13 @@ export function welcome(
     const outcome = result?.listeners.get(listener.key);
     const problem = outcome?.state === 'failed' ? `  NOT OPEN: ${outcome.message}` : '';
     const names = listener.servers.flatMap((server) => server.listeners);
+    const refusalOf = (name: string): string => {
+      const refusal = outcome?.state === 'serving' ? outcome.refusals?.get(name) : undefined;
+      return refusal === undefined ? '' : `  NOT SERVED: ${refusal}`;
+    };
     return [
       `  ${urlOf(listener)}${scopeOf(listener.address)}${problem}`,
-      ...[...new Set(names.map(listenerName))].map((name) => `      ${name}`),
+      ...new Set(names.map((name) => `      ${listenerName(name)}${refusalOf(name)}`)),
     ];
   });
   const rules = servedRules(configuration).map((line) => `      ${line}`);
