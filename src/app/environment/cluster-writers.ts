@@ -47,6 +47,7 @@ export class ClusterWriters implements OutcomeWriters {
   readonly #delayedEvents: DelayedEventSink;
   readonly #infrastructure: InfrastructureWriter;
   readonly #hostRecord: HostRecordWriter;
+  #isReady = false;
   /** Undefined where nothing is written. */
   readonly #purges: PurgeStatusWriter | undefined;
   readonly #published: ClusterConnection['options']['publishedService'];
@@ -118,9 +119,21 @@ export class ClusterWriters implements OutcomeWriters {
   publish(outcome: PassOutcome): void {
     this.#purges?.follow(outcome.cluster.CachePurge);
     this.#outcome = outcome;
-    this.#hostRecord.publish(outcome);
+    this.#publishRecord();
     this.#infrastructure.publish(outcome);
     this.#publishReports();
+  }
+
+  /** Called once this replica no longer pauses a rollout. */
+  noteReady(): void {
+    this.#isReady = true;
+    this.#publishRecord();
+  }
+
+  /** The first record says that a closed class has passed no check, which would end the pause of a rollout. */
+  #publishRecord(): void {
+    const outcome = this.#outcome;
+    if (outcome && (this.#isReady || !outcome.closedClasses?.length)) this.#hostRecord.publish(outcome);
   }
 
   /** The statuses and Events of the newest pass, with what the API server has refused. */

@@ -67,7 +67,11 @@ export function connectCluster(connection: ClusterConnection, client = httpClien
     replicas,
     ...(!options.isReadOnly && { purgeTimes: new PurgeTimes(client, access.hostRecord.namespace) }),
     ...(!options.isReadOnly && { queries: queryAccess(access, options) }),
-    findMissing: (outcome, isLeading) => findMissing(outcome, access, { rollout, options, isLeading }),
+    findMissing: (outcome, isLeading) => {
+      const missing = findMissing(outcome, access, { rollout, options, isLeading });
+      if (missing.length === 0) writers.noteReady();
+      return missing;
+    },
     close: () => {
       report.unsubscribe();
       return client.close();

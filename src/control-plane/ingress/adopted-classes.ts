@@ -34,9 +34,9 @@ export type ClassProblems = ReadonlyMap<string, AnnotationProblem>;
 
 export interface ClassChecks {
   readonly problems: ClassProblems;
-  /** As `CLASS:CHECK`, sorted. A check is `ConfigMap`, the exposure of the gateway's Service, or {@link UNRECORDED}. */
+  /** As `CLASS:CHECK`, sorted. A check is `ConfigMap`, or the exposure of the gateway's Service. */
   readonly passed: readonly string[];
-  /** Describes each closed class that replicas without a record may be serving. */
+  /** While there is no record, describes each closed class. Read-only replicas may have passed its checks. */
   readonly closed: readonly string[];
 }
 
@@ -59,8 +59,6 @@ interface Check {
 
 const NO_CHECKS: ClassChecks = { problems: new Map(), passed: [], closed: [] };
 const CONFIG_MAP_CHECK = 'ConfigMap';
-/** Marks a class that was closed when the record began. Read-only replicas may have passed its checks before. */
-const UNRECORDED = 'Unrecorded';
 
 export class AdoptedClasses {
   readonly #settings: IngressSettings;
@@ -91,11 +89,9 @@ export class AdoptedClasses {
       const passed = checks.filter(({ isPassed }) => isPassed || isServed());
       const warning = checks.find((one) => one.name === CONFIG_MAP_CHECK)?.problem;
       const problem = failed ?? (warning && { ...warning, isGuard: false });
-      const mayBeServed = history.record.text === '' || known.has(`${name}:${UNRECORDED}`);
-      const closed =
-        failed && mayBeServed && this.#isInUse(name, cluster) ? [describeClosed(name, failed)] : [];
-      const names = [...passed.map((one) => one.name), ...closed.map(() => UNRECORDED)];
-      return { name, problem, closed, passed: names.map((one) => `${name}:${one}`) };
+      const mayBeServed = history.record.text === '' && failed && this.#isInUse(name, cluster);
+      const closed = mayBeServed ? [describeClosed(name, failed)] : [];
+      return { name, problem, closed, passed: passed.map((one) => `${name}:${one.name}`) };
     });
     // An IngressClass can be deleted and created again, and a restore may not have brought it back yet.
     const awaited = [...known].filter((entry) => {

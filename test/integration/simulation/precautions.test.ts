@@ -253,6 +253,20 @@ describe('a precaution', () => {
     );
 
   it(
+    'pauses no rollout for a class that is closed since the installation',
+    scenario(false, async (stage) => {
+      const { api, simulation } = stage;
+      const site = await new Site(stage).install('internal');
+      await stage.replica.stop('graceful');
+      await api.delete(pathOf('ConfigMap', simulation.teams.system, RECORD), { uid: undefined });
+      expect(await probe(simulation, await site.restart())).to.equal('ready');
+      await simulation.pass(5_000);
+      await announce(simulation, [OLDER_POD]);
+      expect([await probe(simulation, await site.restart()), site.state]).to.deep.equal(['ready', 'closed']);
+    }),
+  );
+
+  it(
     'serves a class again whose IngressClass is deleted and created again',
     scenario(false, async (stage) => {
       const site = await new Site(stage).install('public', 'internal');
