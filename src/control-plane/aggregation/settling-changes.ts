@@ -4,6 +4,7 @@
  */
 import { changedKeys } from '../../shared/util/collections/differences.js';
 import { updateMap } from '../../shared/util/collections/versioned-map.js';
+import { lazy } from '../../shared/util/lazy.js';
 import { type ClusterSnapshot, EMPTY_CLUSTER } from '../apis/cluster-snapshot.js';
 import { describeForeignPolicy, type ForeignPolicy } from '../apis/foreign-policy.js';
 import { type Kind, KINDS } from '../apis/kinds.js';
@@ -12,15 +13,7 @@ import { type AnyObject, isOfKind } from '../apis/objects.js';
 import type { TricksterTrafficPolicy } from '../apis/policy/traffic/trickster-traffic-policy.js';
 import { restrictsAccess } from '../graph/checks/trickster-traffic-policy.js';
 import type { AnyRoute } from '../graph/nodes/kind-resolver.js';
-import { isRoute as isRouteOrIngress } from '../translation/foreign-routes.js';
-import {
-  isSuccessor,
-  policiesIn,
-  type Predecessors,
-  RouteSuccessors,
-  supersedes,
-  targetsOf,
-} from './successors.js';
+import { isSuccessor, LostMatches, type Predecessors, supersedes, targetsOf } from './successors.js';
 
 /** No change waits longer in a namespace that never settles, unless the settle time itself is longer. */
 const MAX_WAIT_MS = 30_000;
@@ -36,7 +29,11 @@ const NONE: readonly ForeignPolicy[] = [];
 
 /** A change that has not settled. `dueMs` is the latest time at which it does. */
 type Unsettled = { readonly dueMs: number } & (
-  | { readonly type: 'new route'; readonly object: AnyRoute & KubernetesObject; predecessors: Predecessors }
+  | {
+      readonly type: 'new route';
+      readonly object: AnyRoute & KubernetesObject;
+      readonly predecessors: Predecessors;
+    }
   | { readonly type: 'deleted policy'; readonly object: TricksterTrafficPolicy }
   | { readonly type: 'deleted foreign policy'; readonly object: ForeignPolicy }
 );
@@ -51,7 +48,7 @@ interface UnsettledNamespace {
 
 export class SettlingChanges {
   readonly #settleMs: number;
-  readonly #successors: RouteSuccessors;
+  readonly #lost: LostMatches;
   readonly #namespaces = new Map<string, UnsettledNamespace>();
   #observed = EMPTY_CLUSTER;
   #result = EMPTY_CLUSTER;
@@ -63,7 +60,7 @@ export class SettlingChanges {
 
   constructor(settleMs: number) {
     this.#settleMs = settleMs;
-    this.#successors = new RouteSuccessors(settleMs);
+    this.#lost = new LostMatches(settleMs);
   }
 
   /** The time from the last snapshot until a change settles. Undefined if none waits. */
@@ -87,12 +84,13 @@ export class SettlingChanges {
     this.#clockMs = clockMs;
     const before = this.#observed;
     this.#observed = observed;
-    this.#successors.beginSnapshot(this.#nowMs);
+    this.#lost.advanceTo(this.#nowMs);
     for (const kind of COUNTED_KINDS)
       for (const key of changedKeys<AnyObject>(before[kind], observed[kind]))
         this.#followObject(before[kind].get(key), observed[kind].get(key));
     this.#followForeign(before.foreignPolicies, observed.foreignPolicies);
-    this.#release();
+    this.#release((change, { settlesAtMs }) => Math.min(settlesAtMs, change.dueMs) <= this.#nowMs);
+    this.#releaseSuccessors();
     return (this.#result = this.#withUnsettled(before));
   }
 
@@ -125,15 +123,14 @@ export class SettlingChanges {
     const waiting = changes?.get(idOf(next));
     if (waiting?.type === 'new route')
       changes?.set(idOf(next), { ...waiting, object: { ...next, isPending: true } });
-    else this.#successors.noteChange(old, next, this.#result.TricksterTrafficPolicy);
+    else this.#lost.noteChange(old, next, this.#result.TricksterTrafficPolicy);
   }
 
   #delete(object: AnyObject): void {
     const { changes, newPolicies } = this.#unsettle(object);
     // A route that was still waiting has never been served.
     if (changes.delete(idOf(object))) return;
-    if (isRouteOrIngress(object))
-      this.#successors.noteChange(object, undefined, this.#result.TricksterTrafficPolicy);
+    if (isRoute(object)) this.#lost.noteChange(object, undefined, this.#result.TricksterTrafficPolicy);
     if (!isOfKind('TricksterTrafficPolicy', object)) return;
     if (newPolicies.get(targetsOf(object)) === keyOf(object)) newPolicies.delete(targetsOf(object));
     if (!restrictsAccess(object)) return;
@@ -171,37 +168,55 @@ export class SettlingChanges {
     return this.#nowMs + Math.max(MAX_WAIT_MS, this.#settleMs);
   }
 
-  #release(): void {
+  #release(isOver: (change: Unsettled, namespace: UnsettledNamespace) => boolean): void {
     for (const [name, namespace] of this.#namespaces) {
-      const { settlesAtMs, changes } = namespace;
-      for (const [id, change] of changes) {
-        if (Math.min(settlesAtMs, change.dueMs) > this.#nowMs && !this.#isLikeEdit(change, namespace))
-          continue;
-        changes.delete(id);
+      for (const [id, change] of namespace.changes) {
+        if (!isOver(change, namespace)) continue;
+        namespace.changes.delete(id);
         this.#outdated.add(change.type === 'deleted foreign policy' ? FOREIGN : change.object.kind);
       }
-      if (settlesAtMs <= this.#nowMs) this.#namespaces.delete(name);
+      if (namespace.settlesAtMs <= this.#nowMs) this.#namespaces.delete(name);
     }
   }
 
-  #isLikeEdit(change: Unsettled, { changes, newPolicies }: UnsettledNamespace): boolean {
-    const { TricksterTrafficPolicy: policies } = this.#observed;
-    if (change.type === 'deleted foreign policy') return false;
-    if (change.type === 'deleted policy') {
-      const next = policies.get(newPolicies.get(targetsOf(change.object)) ?? '');
+  #releaseSuccessors(): void {
+    const observed = this.#observed.TricksterTrafficPolicy;
+    this.#release((change, { newPolicies }) => {
+      if (change.type !== 'deleted policy') return false;
+      const next = observed.get(newPolicies.get(targetsOf(change.object)) ?? '');
       return next !== undefined && supersedes(next, change.object);
-    }
-    change.predecessors = this.#successors.predecessorsOf(change.object, change.predecessors);
-    return isSuccessor(change.object, change.predecessors, () => [
-      ...policiesIn(policies, namespaceOf(change.object)),
-      ...changes.values().flatMap((one) => (one.type === 'deleted policy' ? [one.object] : [])),
-    ]);
+    });
+    for (const { changes } of this.#namespaces.values())
+      for (const [id, change] of changes) {
+        if (change.type !== 'new route') continue;
+        const predecessors = this.#lost.predecessorsOf(change.object, change.predecessors);
+        if (predecessors !== change.predecessors) changes.set(id, { ...change, predecessors });
+      }
+    // A deleted policy that still applies protects a route that is created again.
+    const policies = lazy(() =>
+      updateMap(
+        observed,
+        this.#changes().flatMap((one) =>
+          one.type === 'deleted policy' ? [[keyOf(one.object), one.object] as const] : [],
+        ),
+      ),
+    );
+    this.#release(
+      (change) =>
+        change.type === 'new route' &&
+        change.predecessors.size > 0 &&
+        isSuccessor(change.object, change.predecessors, policies()),
+    );
+  }
+
+  #changes(): readonly Unsettled[] {
+    return [...this.#namespaces.values()].flatMap(({ changes }) => [...changes.values()]);
   }
 
   /** The objects of a kind keep their identity while nothing changes, because passes compare them by it. */
   #withUnsettled(before: ClusterSnapshot): ClusterSnapshot {
     const observed = this.#observed;
-    const changes = [...this.#namespaces.values()].flatMap((one) => [...one.changes.values()]);
+    const changes = this.#changes();
     const standIns = Map.groupBy(
       changes.flatMap((one): readonly KubernetesObject[] =>
         one.type === 'deleted foreign policy' ? [] : [one.object],

@@ -6,6 +6,7 @@ import { sendRequest } from '../../support/send-request.js';
 import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 
 const DENY = { ipACL: { allow: ['192.0.2.0/24'] } };
+const ALLOW = { ipACL: { deny: ['192.0.2.0/24'] } };
 const LIMIT = { rateLimits: [{ limit: 1_000, window: '1s' }] };
 
 describe('a change of several objects, while new routes wait for their policies', () => {
@@ -56,13 +57,25 @@ describe('a change of several objects, while new routes wait for their policies'
       [[route('a', ['all']), policy('p', 'a')], '403 403'],
       [[route('b', ['all']), policy('p', 'b')], '403 403'],
     ],
-    'renaming a route, its policy and its Service with the deletions last fails no request': [
+    'renaming a protected route, its policy and its Service fails no request': [
+      [[route('a', ['all', 'admin']), policy('p', 'a')], '403 403'],
+      [[route('a', ['all', 'admin']), policy('p', 'a'), route('b', ['all', 'admin'], 'other')], '403 403'],
+      [[route('b', ['all', 'admin'], 'other'), policy('q', 'b')], '403 403'],
+    ],
+    'a renamed route with a further rule waits for the policy of that rule': [
+      [[route('a', ['all'])], '200 200'],
+      [[route('a', ['all']), route('b', ['all', 'admin'])], '200 200'],
+      [[route('b', ['all', 'admin'])], '404 404'],
+      [[route('b', ['all', 'admin']), policy('p', 'b/admin')], '200 403'],
+    ],
+    'a renamed route waits for as many access controls as it had': [
+      [[route('a', ['all']), policy('p', 'a'), policy('broad', 'a', ALLOW)], '403 403'],
+      [[route('b', ['all']), policy('broad', 'b', ALLOW)], '404 404'],
+      [[route('b', ['all']), policy('broad', 'b', ALLOW), policy('p', 'b')], '403 403'],
+    ],
+    'moving a protected rule to another Service, beside a new one, keeps it from the broader rule': [
       [[route('a', ['all', 'admin']), policy('p', 'a/admin')], '200 403'],
-      [
-        [route('a', ['all', 'admin']), policy('p', 'a/admin'), route('b', ['all', 'admin'], 'other')],
-        '200 403',
-      ],
-      [[route('b', ['all', 'admin'], 'other'), policy('q', 'b/admin')], '200 403'],
+      [[route('a', ['all']), route('b', ['admin', 'metrics'], 'other'), policy('p', 'b')], '200 403'],
     ],
     'moving a protected rule to a route of its own keeps it from the broader rule': [
       [[route('a', ['all', 'admin']), policy('p', 'a/admin')], '200 403'],
@@ -77,7 +90,7 @@ describe('a change of several objects, while new routes wait for their policies'
       [[route('a', ['api'])], '404 404'],
       [[route('a', ['api']), route('b', ['admin'])], '404 200'],
     ],
-    'a moved rule waits for every kind of access control that it had': [
+    'a moved rule waits for an access control, which a limit is not': [
       [[route('a', ['api', 'admin']), policy('p', 'a')], '404 403'],
       [[route('a', ['api']), policy('p', 'a'), route('b', ['admin'])], '404 404'],
       [[route('a', ['api']), policy('p', 'a'), route('b', ['admin']), policy('l', 'b', LIMIT)], '404 404'],

@@ -142,36 +142,6 @@ describe('the settle time', () => {
     }),
   );
 
-  it(
-    'serves a route at once when the Ingress that it was converted from is deleted',
-    scenario(false, async ({ simulation, gateway }) => {
-      const { teams, release, slots } = simulation;
-      await slots[0].process!.stop('graceful');
-      const replica = simulation.start(slots[0], 'unchecked');
-      await teams.apply('IngressClass', '', 'own', { spec: { controller: release.controllerName } });
-      await simulation.pass(5_000);
-      const backend = { service: { name: 'origin', port: { number: 80 } } };
-      const http = { paths: [{ path: '/', pathType: 'Prefix', backend }] };
-      const hosts = ['old', 'other'].map((name) => `${name}.${gateway.name}.test`);
-      for (const host of hosts)
-        await teams.apply('Ingress', SHOP, host, {
-          spec: { ingressClassName: 'own', rules: [{ host, http }] },
-        });
-      await simulation.pass(100);
-      const served = () =>
-        hosts.map((host) => replica.served.virtualHosts.some(({ hostname }) => hostname === host));
-      expect(served()).to.deep.equal([true, true]);
-      const route = await teams.addRoute(SHOP, gateway, 'open');
-      await teams.apply('HTTPRoute', SHOP, route.name, { spec: { hostnames: hosts.slice(0, 1) } });
-      for (const name of hosts) await teams.delete('Ingress', { namespace: SHOP, name });
-      for (let ms = 0; ms < 3_000; ms += 50) {
-        await simulation.pass(50);
-        expect(served()).to.deep.equal([true, false]);
-      }
-      expect(accessOf(replica.served, route)).to.equal('open');
-    }),
-  );
-
   for (let seed = FIRST_SEED; seed < FIRST_SEED + 5; seed++)
     it(
       `opens no route while a tool creates and deletes routes and policies in any order (seed ${seed})`,

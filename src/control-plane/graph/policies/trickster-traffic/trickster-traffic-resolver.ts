@@ -125,7 +125,7 @@ export class TricksterTrafficResolver {
 
 /**
  * An access policy fails closed. If it names a section that does not exist, the intended one is unknown, so
- * it closes the whole object. The section of a deleted policy may have been deleted with it.
+ * it closes the whole object. A deleted policy does not, because the rule that it names may be gone too.
  */
 function placementsOf(
   node: TricksterTrafficNode,
