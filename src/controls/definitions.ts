@@ -95,6 +95,7 @@ export function toRuleControl(control: AccessControl, owner: TrustLevel): RuleCo
     stage: STAGE_OF_TYPE.get(control.type) ?? 'access',
     role: description.role,
     ...(isDetecting(control) && { isDetecting: true }),
+    ...(description.alwaysRedirects?.(control) === true && { alwaysRedirects: true }),
     ...(description.isSelfContained?.(control) === true && { isSelfContained: true }),
   };
 }

@@ -28,6 +28,7 @@ import {
 } from '../control-definition.js';
 import { credentialFields, credentialsOf, flag, header } from '../schema-parts.js';
 import type { NginxAuth } from './config.js';
+import { alwaysRedirects } from '../../control-plane/snippets/always-redirects.js';
 import { identityHeadersOf } from '../../control-plane/snippets/identity-headers.js';
 import { beginsRewriteTarget } from '../../shared/ir/snippet.js';
 import type { NginxCalls, NginxRewriteTarget } from '../../shared/ir/snippet-controls.js';
@@ -101,7 +102,13 @@ const policySchema = Type.Optional(
 export const nginxSnippets = defineControl({
   stage: 'access',
   types: {
-    snippets: { title: 'nginx snippet', role: 'router', affectsCache: true, protects: () => true },
+    snippets: {
+      title: 'nginx snippet',
+      role: 'router',
+      affectsCache: true,
+      protects: () => true,
+      alwaysRedirects: ({ program }) => alwaysRedirects(program.route),
+    },
     'server-snippet': {
       title: 'nginx server snippet',
       role: 'router',

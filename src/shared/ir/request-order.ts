@@ -63,6 +63,8 @@ export interface RuleControl {
   readonly isSelfContained?: boolean;
   /** It has the position of a control that denies requests, but only records them. */
   readonly isDetecting?: boolean;
+  /** It redirects every request, and not just to the same URL over HTTPS. */
+  readonly alwaysRedirects?: boolean;
   /** An ExtensionRef names it among the rule's filters. */
   readonly isListed?: boolean;
   /** The rule lists this filter of a policy too, in front of an ExternalAuth. It runs only for the policy. */

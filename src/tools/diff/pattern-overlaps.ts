@@ -1,20 +1,21 @@
 /**
- * Finds where a regular expression takes requests from a rule with other guards, without starting with that rule's path.
- * The examples are guessed from samples of the expression, and the engine's own tables decide about each.
+ * Finds where a rule takes requests from a rule with other guards: by a regular expression that does not start with that
+ * rule's path, or in another spelling. The examples are guessed, and the engine's own tables decide about each.
  */
 import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
 import { FieldList } from '../../engine/pipeline/exchange/message/fields.js';
 import { PlainRequestHead } from '../../engine/pipeline/exchange/message/heads.js';
 import { type Candidate, mayGuard } from '../../engine/pipeline/routing/candidate.js';
 import { neverForwards } from '../../engine/pipeline/routing/guard-readings.js';
-import { protectedPathOf, startsWithPathOf } from '../../engine/pipeline/routing/names-path.js';
+import { isExpression, literalPathOf, startsWithPathOf } from '../../engine/pipeline/routing/names-path.js';
 import { PathTable } from '../../engine/pipeline/routing/path-table.js';
 import { compilePattern } from '../../engine/pipeline/routing/pattern.js';
 import { followNginx, SimilarPaths } from '../../engine/pipeline/routing/similar-paths.js';
-import type { HttpRule } from '../../shared/ir/http.js';
+import { structureOf } from '../../shared/formats/regex/pattern-structure.js';
+import type { HttpMatch, HttpRule, PathMatch } from '../../shared/ir/http.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import { lazy } from '../../shared/util/lazy.js';
-import { endsOf, samplesUpTo } from './probes.js';
+import { conditionProbes, endsOf, samplesOf, samplesUpTo } from './probes.js';
 import { Side } from './side.js';
 
 const MAX_SAMPLES = 32;
@@ -22,16 +23,24 @@ const MAX_SAMPLES = 32;
 type Match = Candidate<HttpRule>;
 
 export interface PatternOverlap {
-  /** `exception`: the guards do not apply. `refused`: they cannot apply, so requests get 400. */
-  readonly outcome: 'exception' | 'refused';
-  readonly pattern: Match['source'];
+  /**
+   * - `exception`: the guards do not apply
+   * - `refused`: they cannot apply, so requests get 400
+   * - `covered`: the access controls apply to a regular expression's requests, but the limits do not
+   * - `spelling`: the guards apply to another spelling of the path
+   */
+  readonly outcome: 'exception' | 'refused' | 'covered' | 'spelling';
+  /** The match that routes the request. */
+  readonly own: Match['source'];
   readonly guarded: Match['source'];
   readonly example: string;
 }
 
+/** @param checksSpellings whether to report the other spellings of a rule's paths too. */
 export function patternOverlaps(
   configuration: ProxyConfiguration,
   services: ClusterSnapshot['Service'],
+  checksSpellings: (rule: HttpRule) => boolean,
 ): readonly PatternOverlap[] {
   const side = lazy(() => new Side(configuration, services));
   const rulesOf = new Map(configuration.routes.map(({ key, rules }) => [key, rules]));
@@ -39,67 +48,109 @@ export function patternOverlaps(
   return [...hosts.values()].flatMap((host) => {
     const rules = host.routes.flatMap((key) => rulesOf.get(key) ?? []);
     const hasPattern = rules.some(({ matches }) => matches.some(({ path }) => path.type === 'regex'));
-    return hasPattern && rules.some(mayGuard) ? overlapsOf(side().candidatesOf(host), side()) : [];
+    if (!rules.some(hasPattern ? mayGuard : checksSpellings)) return [];
+    const matches = side().candidatesOf(host);
+    const similar = SimilarPaths.of([matches]);
+    if (!similar) return [];
+    const tables = { similar, paths: new PathTable(matches), side: side() };
+    const guarded = matches.filter(({ rule }) => mayGuard(rule));
+    return [
+      ...matches
+        .filter(({ pattern, rule }) => pattern && !neverForwards(rule))
+        .flatMap((own) => overlapsOf(own, guarded, tables)),
+      ...guarded
+        .filter(({ rule }) => checksSpellings(rule))
+        .flatMap((one) => spellingOverlapsOf(one, tables)),
+    ];
   });
 }
 
-function overlapsOf(matches: readonly Match[], side: Side): readonly PatternOverlap[] {
-  const similar = SimilarPaths.of([matches]);
-  if (!similar) return [];
-  const table = new PathTable(matches);
-  return matches
-    .filter(({ pattern, rule }) => pattern && !neverForwards(rule))
-    .flatMap((own) =>
-      examplesOf(own, matches).flatMap((request) => {
-        const routed = table.match(request);
-        // An example has no headers or query, so it cannot meet such conditions of the expression.
-        if (routed !== own && own.predicate?.(request) !== false) return [];
-        const { guards, exceptions } = similar.match(request, own);
-        const overlap = (outcome: PatternOverlap['outcome'], { source }: Match): PatternOverlap => ({
-          outcome,
-          pattern: own.source,
-          guarded: source,
-          example: request.path,
-        });
-        return [
-          ...exceptions.filter((one) => isImplicit(own, one)).map((one) => overlap('exception', one)),
-          ...guards
-            .filter(({ source: { rule } }) => !neverForwards(rule) && !side.withGuardsOf(own.rule, [rule]))
-            .map((one) => overlap('refused', one)),
-        ];
+interface Tables {
+  readonly similar: SimilarPaths<HttpRule>;
+  readonly paths: PathTable<HttpRule>;
+  readonly side: Side;
+}
+
+function overlapsOf(own: Match, guarded: readonly Match[], tables: Tables): readonly PatternOverlap[] {
+  const ends = lazy(() => sampleEndsOf(own.source.match.path));
+  return guarded
+    .filter((other) => other.rule !== own.rule && isImplicit(own, other))
+    .flatMap((other) =>
+      examplesOf(own.source.match.path, other.source.match.path, ends).flatMap((example) => {
+        const request = requestFor(example, [own.source.match, other.source.match]);
+        const outcome = tables.paths.match(request) === own && outcomeOf(request, own, other, tables);
+        return outcome ? { outcome, own: own.source, guarded: other.source, example } : [];
       }),
     );
 }
 
-/** Whether a reader could miss that the expression is an exception. */
+function outcomeOf(
+  request: PlainRequestHead,
+  own: Match,
+  other: Match,
+  { similar, side }: Tables,
+): PatternOverlap['outcome'] {
+  const { guards, exceptions } = similar.match(request, own);
+  if (exceptions.includes(other)) return 'exception';
+  const rule = guards.find((one) => one.rule === other.rule)?.source.rule;
+  return rule && !neverForwards(rule) && !side.withGuardsOf(own.rule, [rule]) ? 'refused' : 'covered';
+}
+
+function spellingOverlapsOf({ rule, source }: Match, { similar, paths }: Tables): readonly PatternOverlap[] {
+  const { path } = source.match;
+  const example = (isExpression(path) ? (samplesOf(path.value)[0] ?? '') : path.value).toUpperCase();
+  const request = requestFor(example || '/', [source.match]);
+  const own = paths.match(request);
+  if (!own || neverForwards(own.rule)) return [];
+  const applies = similar.match(request, own).guards.some((one) => one.rule === rule);
+  return applies ? [{ outcome: 'spelling', own: own.source, guarded: source, example }] : [];
+}
+
+/** Whether a reader could miss that the expression takes requests of `other`. */
 function isImplicit(pattern: Match, other: Match): boolean {
+  const [open, guarded] = [pattern.source.match.path, other.source.match.path];
+  if (guarded.type === 'exact' || followNginx(pattern, other)) return false;
+  if (!startsWithPathOf(open, guarded)) return true;
+  // After the same start, `/.+/admin/.+` has a name that `/.+\.php` may lack.
   return (
-    !followNginx(pattern, other) && !startsWithPathOf(pattern.source.match.path, other.source.match.path)
+    isExpression(guarded) &&
+    startsWithPathOf(guarded, open) &&
+    /\/\(?[a-z]/i.test(structureOf(guarded.value).slice(literalPathOf(guarded).length))
   );
 }
 
-/** Requests that match the expression `own`, below the path of each other match. */
-function examplesOf(own: Match, matches: readonly Match[]): readonly PlainRequestHead[] {
-  const { path: pattern, method } = own.source.match;
-  const start = protectedPathOf(pattern).toLowerCase();
-  const regex = lazy(() => compilePattern(pattern.value));
-  const ends = lazy(() => [...new Set(samplesUpTo(MAX_SAMPLES, pattern.value).flatMap(endsOf))]);
-  return matches.flatMap((other) => {
-    const { match } = other.source;
-    const base = protectedPathOf(match.path);
-    if (match.path.type === 'exact' || !base.toLowerCase().startsWith(start) || !isImplicit(own, other))
-      return [];
-    return ends()
-      .filter((end) => regex().test(base + end))
-      .map(
-        (end) =>
-          new PlainRequestHead({
-            method: method ?? match.method ?? 'GET',
-            scheme: 'http',
-            authority: '',
-            path: base + end,
-            fields: new FieldList(),
-          }),
-      );
+/** The shortest come first, because a longer one may repeat the segments that it is appended to. */
+function sampleEndsOf({ value }: PathMatch): readonly string[] {
+  const rankOf = (end: string): number => (end.length <= 1 ? 2.5 : end.split('/').length);
+  return [...new Set(samplesUpTo(MAX_SAMPLES, value).flatMap(endsOf))].sort((a, b) => rankOf(a) - rankOf(b));
+}
+
+/** Paths that match both the expression `own` and `other`. */
+function examplesOf(own: PathMatch, other: PathMatch, ends: () => readonly string[]): readonly string[] {
+  const samples = isExpression(other) ? samplesOf(other.value) : [];
+  const start = literalPathOf(own).toLowerCase();
+  const bases = new Set([
+    literalPathOf(other),
+    ...samples.map((one) => one.replace(/\/[^/]*$/, '')),
+    ...samples,
+  ]);
+  const matchesBoth = (path: string): boolean =>
+    [own, other].every((one) => one.type !== 'regex' || compilePattern(one.value).test(path));
+  return [...bases]
+    .filter((base) => base.toLowerCase().startsWith(start))
+    .flatMap((base) => ends().map((end) => base + end))
+    .filter(matchesBoth);
+}
+
+/** A request that meets the other conditions of the matches. */
+function requestFor(path: string, matches: readonly HttpMatch[]): PlainRequestHead {
+  const { method = 'GET', headers = {}, query = {} } = conditionProbes(matches).at(-1) ?? {};
+  const search = new URLSearchParams(query).toString();
+  return new PlainRequestHead({
+    method,
+    scheme: 'http',
+    authority: headers['host'] ?? '',
+    path: search === '' ? path : `${path}?${search}`,
+    fields: new FieldList(Object.entries(headers).flat()),
   });
 }

@@ -102,9 +102,12 @@ function specificityOf(rule: ModelRule): number {
 }
 
 function names(pattern: ModelRule, other: ModelRule): boolean {
-  const open = other.segments.findIndex((segment) => segment.length !== 1);
-  const depth = open < 0 ? other.segments.length : open;
-  return pattern.isForOptions || depth === 0 || (pattern.segments[depth - 1]?.length ?? 0) > 0;
+  const isSpelledOut = ({ segments }: ModelRule, index: number): boolean =>
+    (segments[index]?.length ?? 0) > 0;
+  return (
+    pattern.isForOptions ||
+    other.segments.every((_, index) => !isSpelledOut(other, index) || isSpelledOut(pattern, index))
+  );
 }
 
 const isAccessControl = ({ guard: kind }: ModelRule): boolean => kind === 'staff' || kind === 'office';

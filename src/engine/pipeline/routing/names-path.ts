@@ -1,55 +1,91 @@
-/** Tells a regular expression that is a deliberate exception to a protected path from one that only happens to match it. */
+/**
+ * Tells a regular expression that is a deliberate exception to a protected path from one that only happens to match it.
+ *
+ * An exception spells the path out. To test that, a line feed marks each letter of the protected path in the request, and
+ * the expression is recompiled so that only its literal characters can consume a mark.
+ */
 import { foldCase } from '../../../shared/formats/http/path-readings.js';
-import { literalStartOf } from '../../../shared/formats/regex/pattern-structure.js';
+import { literalStartOf, structureOf, tokensOf } from '../../../shared/formats/regex/pattern-structure.js';
 import type { PathMatch } from '../../../shared/ir/http.js';
 import { perObject } from '../../../shared/util/lazy.js';
 import { compilePattern } from './pattern.js';
 
+/** A number after a letter needs no mark, so that `v[0-9]+` spells out `v1`. */
+const MARKED = /[a-z][\d.]*|\d/gi;
+/** A letter or digit, or a class such as `[Aa]`. */
+const LITERAL = /^(?:[a-z\d]|\[([a-z])\1\])$/i;
+
+export function isExpression({ type, isText }: PathMatch): boolean {
+  return type === 'regex' && isText !== true;
+}
+
 /** The text with which every path of a match begins. */
-const startOf = perObject(({ type, value, isText }: PathMatch): string =>
-  type === 'regex' && !isText ? literalStartOf(value, true) : value,
+const startOf = perObject((match: PathMatch): string =>
+  isExpression(match) ? literalStartOf(match.value, true) : match.value,
 );
 
-const compiled = perObject(({ value }: PathMatch) => compilePattern(value));
-
-/** Whether the text of a pattern spells out the path of `other`. Every pattern does so for `/`. */
-export function startsWithPathOf(pattern: PathMatch, other: PathMatch): boolean {
-  return foldCase(startOf(pattern)).startsWith(foldCase(protectedPathOf(other)));
-}
-
-/**
- * A pattern names the path of `other` if a change to any letter of that path's last segment ends its match.
- * Letters are changed one at a time, because a pattern for a file type depends on some letters of `/wp-login.php` too.
- *
- * @param path of a request that matches both.
- * @example
- * // `/api/v[0-9]+/login` names `/api/v1`, and `/(en|de)/login` names `/en`. `/[^/]+/x\.php` does not name `/admin`.
- */
-export function namesPath(pattern: PathMatch, other: PathMatch, path: string): boolean {
-  if (startsWithPathOf(pattern, other)) return true;
-  const regex = compiled(pattern);
-  const letters = lettersOfLastSegment(protectedPathOf(other), path);
-  return (
-    letters.length > 0 && !letters.some((at) => regex.test(withOtherLetter(path, at))) && regex.test(path)
-  );
-}
-
-/** A prefix, or the literal start of a pattern. */
-export function protectedPathOf(match: PathMatch): string {
+/** A prefix, or the literal start of a pattern, without a final slash. */
+export function literalPathOf(match: PathMatch): string {
   return startOf(match).replace(/\/$/, '');
 }
 
-/** Their positions in `path`, which begins with some spelling of `start`. The digits of an escape are no letters. */
-function lettersOfLastSegment(start: string, path: string): readonly number[] {
-  const segments = start.split('/');
-  const begin = path.split('/', segments.length - 1).join('/').length + 1;
-  const [segment = ''] = path.slice(begin, begin + (segments.at(-1)?.length ?? 0)).split('/', 1);
-  return [...segment.matchAll(/%..|([a-z])/gi)].flatMap((found) => (found[1] ? begin + found.index : []));
+/** Whether a pattern begins with the literal path of `other`. Every pattern does so for `/`. */
+export function startsWithPathOf(pattern: PathMatch, other: PathMatch): boolean {
+  return foldCase(startOf(pattern)).startsWith(foldCase(literalPathOf(other)));
 }
 
-/** A rare letter seldom makes another name that the pattern lists. It keeps the case, for classes such as `[a-z]`. */
-function withOtherLetter(path: string, at: number): string {
-  const letter = path.charAt(at);
-  const other = letter.toLowerCase() === 'q' ? 'x' : 'q';
-  return path.slice(0, at) + (letter < 'a' ? other.toUpperCase() : other) + path.slice(at + 1);
+/**
+ * Whether a pattern spells out every segment of the path that `other` protects.
+ *
+ * @param path of a request that matches both.
+ * @example
+ * // `/api/v[0-9]+/login` names `/api/v1`, and `/(en|de)/login` names `/en`. `/[^/]+/api/.+` does not name `/internal/api`.
+ */
+export function namesPath(pattern: PathMatch, other: PathMatch, path: string): boolean {
+  if (!isExpression(other) && startsWithPathOf(pattern, other)) return true;
+  const marked = withProtectedPathMarked(other, path);
+  return marked === path || markReader(pattern).test(marked);
+}
+
+/** Marks the literal path of `match`, and the other leading segments that it spells out if it is an expression. */
+function withProtectedPathMarked(match: PathMatch, path: string): string {
+  const segments = path.split('/');
+  const literal = literalPathOf(match).split('/');
+  const isSpelledOut = (segment: string, index: number): boolean => {
+    if (!isExpression(match) || index >= leadingSegmentsOf(match).length) return false;
+    const marked = segments.with(index, mark(segment)).join('/');
+    const toggled = marked.endsWith('/') ? marked.slice(0, -1) : `${marked}/`;
+    return [marked, toggled].some((one) => foldingMarkReader(match).test(one));
+  };
+  return segments
+    .map((segment, index) => {
+      if (index < literal.length - 1 || isSpelledOut(segment, index)) return mark(segment);
+      const length = literal[index]?.length ?? 0;
+      return mark(segment.slice(0, length)) + segment.slice(length);
+    })
+    .join('/');
+}
+
+function mark(text: string): string {
+  return text.replace(MARKED, '\n$&');
+}
+
+/** The structure of an expression before its first `.*` or `.+`, by segment. */
+const leadingSegmentsOf = perObject(({ value }: PathMatch): readonly string[] => {
+  const [leading = ''] = structureOf(value.replaceAll('\\/', '/')).split(/\.[*+]/, 1);
+  return leading.split('/');
+});
+
+const markReader = perObject(({ value }: PathMatch) => compilePattern(readingMarks(value)));
+const foldingMarkReader = perObject(({ value }: PathMatch) => compilePattern(`(?i:${readingMarks(value)})`));
+
+function readingMarks(pattern: string): string {
+  return tokensOf(pattern)
+    .map((token) => {
+      if (LITERAL.test(token)) return `(?:\\n?${token})`;
+      if (token.startsWith('[^')) return `[^\\n${token.slice(2).replace(/^[-\]]/, '\\$&')}`;
+      const isWildcard = token === '.' || (/^[[\\]/.test(token) && compilePattern(token).test('\n'));
+      return isWildcard ? '[^\\n]' : token;
+    })
+    .join('');
 }

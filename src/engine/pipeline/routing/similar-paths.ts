@@ -13,7 +13,7 @@ import { lazy } from '../../../shared/util/lazy.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 import { type Candidate, matchesDecodedPath, mayGuard } from './candidate.js';
 import { byPath, firstOf, type Leaf, longestFirst, pathOf } from './leaf.js';
-import { namesPath } from './names-path.js';
+import { isExpression, namesPath } from './names-path.js';
 import { compilePatternSet } from './pattern.js';
 import { PrefixSet } from './prefix-set.js';
 
@@ -64,12 +64,15 @@ export class SimilarPaths<R> {
   }
 }
 
-/** A redirect protects its paths only if it leads to their HTTPS form, where a login may apply. */
-function movesContent({ filters }: HttpRule): boolean {
-  return filters.some(
-    (one) =>
-      one.type === 'redirect' &&
-      (one.path !== undefined || one.hostname !== undefined || one.scheme !== 'https'),
+/** A redirect, by a filter or a snippet, protects its paths only if it leads to their HTTPS form, where a login may apply. */
+function movesContent({ filters, steps = [] }: HttpRule): boolean {
+  return (
+    steps.some((step) => step.type === 'control' && step.alwaysRedirects === true) ||
+    filters.some(
+      (one) =>
+        one.type === 'redirect' &&
+        (one.path !== undefined || one.hostname !== undefined || one.scheme !== 'https'),
+    )
   );
 }
 
@@ -234,7 +237,7 @@ function isException(pattern: Candidate<unknown>, other: Candidate<unknown>, pat
 }
 
 function isPattern({ source: { match } }: Candidate<unknown>): boolean {
-  return match.path.type === 'regex' && match.path.isText !== true;
+  return isExpression(match.path);
 }
 
 function valueOf({ source }: Candidate<unknown>): string {

@@ -1,12 +1,12 @@
 /** What the text of an RE2 pattern shows without compiling it. */
 
-/** An escape, a character class, the opening of a group, a change of flags, or one character. */
+/** An escape, a character class, the opening of a group, a change of flags, a count, or one character. */
 const TOKEN =
-  /\\.|\[\^?\]?(?:\[:\^?[a-z]{1,8}:\]|\\.|[^\\\]])*\]?|\((?:\?(?:[a-zA-Z-]*[:)]|P?<\w+>|<?[=!]))?|./gs;
+  /\\[pPx]\{[^}]*\}|\\[pP].|\\x..|\\.|\{\d+(?:,\d*)?\}|\[\^?\]?(?:\[:\^?[a-z]{1,8}:\]|\\.|[^\\\]])*\]?|\((?:\?(?:[a-zA-Z-]*[:)]|P?<\w+>|<?[=!]))?|./gs;
 const LITERAL = /^(?:[\w/~%@:,;=!&'-]|\\\W)$/;
 const PLAIN_GROUP = /^\((?:\?:|\?P?<\w+>)?$/;
 const FLAGS = /^\(\?[a-zA-Z-]+[:)]$/;
-const MAY_OMIT = new Set(['*', '?', '{']);
+const MAY_OMIT = /^[*?{]/;
 
 interface Start {
   readonly text: string;
@@ -15,6 +15,10 @@ interface Start {
 }
 
 const UNKNOWN: Start = { text: '', isWhole: false };
+
+export function tokensOf(pattern: string): readonly string[] {
+  return pattern.match(TOKEN) ?? [];
+}
 
 /**
  * A text with which everything starts that a whole-text pattern matches.
@@ -26,7 +30,7 @@ const UNKNOWN: Start = { text: '', isWhole: false };
 export function literalStartOf(pattern: string, ignoresCase = false): string {
   // Quoted text can hide parentheses.
   if (pattern.includes('\\Q')) return '';
-  const tokens: readonly string[] = pattern.match(TOKEN) ?? [];
+  const tokens = tokensOf(pattern);
   let at = 0;
   let isCaseKnown = true;
 
@@ -44,7 +48,7 @@ export function literalStartOf(pattern: string, ignoresCase = false): string {
     let isWhole = true;
     while (at < tokens.length && tokens[at] !== '|' && tokens[at] !== ')') {
       const item = readItem();
-      if (isWhole && !MAY_OMIT.has(tokens[at] ?? '')) text += item.text;
+      if (isWhole && !MAY_OMIT.test(tokens[at] ?? '')) text += item.text;
       isWhole &&= item.isWhole;
     }
     return { text, isWhole };

@@ -18,8 +18,11 @@ const rule = (type: string, value: string, filters: readonly object[] = []) => (
   backendRefs: [{ name: 'app', port: 80 }],
 });
 
-function validate(rules: readonly object[]) {
+function validate(rules: readonly object[], policy?: object) {
   const objects = [
+    ...(policy
+      ? [k8s.trafficPolicy('shop/admin', { kind: 'HTTPRoute', name: 'web', sectionName: 'admin' }, policy)]
+      : []),
     k8s.service('shop/app'),
     k8s.manifest('HTTPRoute', 'shop/web', { parentRefs: [{ name: 'edge' }], rules }),
   ];
@@ -45,7 +48,8 @@ describe('validate, with a regular expression beside a guarded prefix', () => {
   for (const [prefix, expression, example, method] of [
     ['/api/v1', '/api/v[0-9]+/login', '/api/v1/login'],
     ['/de', '/(en|de)/login', '/de/login'],
-    ['/shop/admin', '/.*/admin/.*\\.css', '/shop/admin/x.css'],
+    ['/api/v2', '/api/v[0-9]+/.*', '/api/v2/x'],
+    ['/shop/admin', '/.*/admin/.*\\.css'],
     ['/api', '/.*', '/api/x', 'OPTIONS'],
     ['/admin', '/.*\\.php'],
     ['/admin', '/admin/login'],
@@ -56,5 +60,60 @@ describe('validate, with a regular expression beside a guarded prefix', () => {
       const { text, exitCode } = validate([rule('PathPrefix', prefix, [AUTH]), { ...rule('', ''), matches }]);
       const notes = [...text.matchAll(/note: .*rules\[0\] does not protect .*such as (\S+),/g)];
       expect([notes.map((note) => note[1]), exitCode], text).to.deep.equal([example ? [example] : [], 0]);
+    });
+
+  const notesOf = ({ text }: { text: string }) =>
+    [...text.matchAll(/note: .*rules\[0\] (does not .*such as \S+),/g)].map((note) => note[1]);
+
+  it('notes an exception to a prefix with a header match', () => {
+    const matches = [{ path: { value: '/api/v1' }, headers: [{ name: 'x-v', value: '1' }] }];
+    const rules = [{ ...rule('', '', [AUTH]), matches }, rule('RegularExpression', '/api/v[0-9]+/login')];
+    expect(notesOf(validate(rules))).to.deep.equal(['does not protect paths such as /api/v1/login']);
+  });
+
+  for (const [guarded, example] of [
+    ['/.*/admin/.*', '/x/admin/x.php'],
+    ['/(admin|staff)/.*'],
+    ['/.*'],
+  ] as const)
+    it(`${example ? 'notes' : 'does not note'} file types as an exception to the expression ${guarded}`, () => {
+      const rules = [
+        rule('RegularExpression', guarded, [AUTH]),
+        rule('RegularExpression', '/.*\\.(php|phtml|phar)'),
+      ];
+      expect(notesOf(validate(rules))).to.deep.equal(
+        example ? [`does not protect paths such as ${example}`] : [],
+      );
+    });
+
+  const LIMIT = { rateLimits: [{ limit: 1, window: '1m' }] };
+  const LOGIN = {
+    ...AUTH,
+    externalAuth: { ...AUTH.externalAuth, http: { allowedResponseHeaders: ['X-User'] } },
+  };
+  const DENIAL = { nginx: { locationSnippet: 'if ($cookie_a = "") { rewrite ^ /denied last; }' } };
+  const STRIPPING = { nginx: { locationSnippet: 'rewrite ^/admin/(.*)$ /$1 break;' } };
+  for (const [title, policy, filters, own, notes] of [
+    ['a limit', LIMIT, [], [], ['limits to paths such as /admin/x.php']],
+    ['a limit and a login', LIMIT, [LOGIN], [], ['limits and header x-user to paths such as /admin/x.php']],
+    ['a login that both rules have', undefined, [LOGIN], [LOGIN], []],
+    [
+      'a rewrite that refuses',
+      DENIAL,
+      [],
+      [],
+      ['rewrites to paths such as /admin/x.php', 'rewrites to paths such as /ADMIN'],
+    ],
+    ['a rewrite that strips the prefix', STRIPPING, [], [], []],
+  ] as const)
+    it(`notes what other rules do not take over of ${title}`, () => {
+      const rules = [
+        { name: 'admin', ...rule('PathPrefix', '/admin', filters) },
+        rule('RegularExpression', '/.*\\.php', own),
+        rule('PathPrefix', '/'),
+      ];
+      expect(notesOf(validate(rules, policy))).to.have.members(
+        notes.map((note) => `does not apply its ${note}`),
+      );
     });
 });

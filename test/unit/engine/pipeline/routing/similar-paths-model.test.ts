@@ -78,7 +78,8 @@ describe('the guards of similar paths, for generated rules', () => {
   });
 
   it('keep every access control of a named path if an open pattern for a file type is added', async () => {
-    const isNamed = ({ segments, guard }: ModelRule): boolean => !guard || segments[0]?.length === 1;
+    const isNamed = ({ segments, guard }: ModelRule): boolean =>
+      !guard || segments.some((one) => one.length > 0);
     await fc.assert(
       fc.property(modelRules, fc.nat(12), requests, (all, padding, sent) => {
         const scripts: ModelRule = {

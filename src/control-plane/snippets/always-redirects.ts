@@ -1,0 +1,37 @@
+import type { Block, Statement, Template } from '../../shared/ir/snippet.js';
+
+const REDIRECTS: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
+/** The usual ways to write a `rewrite` for every path, such as `^` and `^/(.*)$`. */
+const ANY_PATH = /^\^?\/?(?:(?:\.\*|\(\/?\.\*\))\$?)?$/;
+const SAME_URL_OVER_HTTPS =
+  /^https:\/\/\$(?:host|http_host|best_http_host|server_name)\/?\$(?:request_uri|uri|1)(?:\$is_args\$args)?$/;
+
+/** Whether a location forwards no request, because it ends in a redirect. One to the same URL over HTTPS does not count. */
+export function alwaysRedirects({ statements, locations }: Block): boolean {
+  if (locations.length > 0) return false;
+  for (const statement of statements) {
+    const target = targetOf(statement);
+    if (target) return !SAME_URL_OVER_HTTPS.test(textOf(target));
+    if (statement.type === 'return' || statement.type === 'close' || mayForward(statement)) return false;
+  }
+  return false;
+}
+
+/** Undefined unless the statement redirects every request that reaches it. */
+function targetOf(statement: Statement): Template | undefined {
+  if (statement.type === 'return') return REDIRECTS.has(statement.status) ? statement.text : undefined;
+  if (statement.type !== 'rewrite' || !['redirect', 'permanent'].includes(statement.flag)) return undefined;
+  return ANY_PATH.test(statement.pattern) ? statement.path : undefined;
+}
+
+/** Whether a statement can skip the rest of its location without a response. */
+function mayForward(statement: Statement): boolean {
+  if (statement.type === 'if') return statement.statements.some(mayForward);
+  return (
+    statement.type === 'break' || (statement.type === 'rewrite' && ['last', 'break'].includes(statement.flag))
+  );
+}
+
+function textOf(template: Template): string {
+  return template.map((part) => (typeof part === 'string' ? part : `$${part.variable}`)).join('');
+}
