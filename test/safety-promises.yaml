@@ -65,7 +65,7 @@ concepts/request-handling.md:
   the rule [fails closed]:
     - fails closed until its policy sets phase, and then calls the service once
     - fails closed if a cache policy changes a header that the service has checked
-  can refuse the request, but never changes it:
+  can refuse the request, but never rewrites it or adds to it:
     - give the other backend neither their header nor a forged one
     - change neither the path, the backend nor the response
   Filters run in the order listed:
@@ -84,7 +84,7 @@ reference/step-order.md:
 reference/matching-and-filters.md:
   a derived path matches a rule that fails closed:
     - never reach a decoding backend, or come from the cache, without passing the guard
-  or TricksterFilter, the request gets 400:
+  The request gets 400 if the other rule:
     - neither an escaped path nor a changed URL avoids the modifier in front of ExternalAuth
     - neither an escaped path nor a changed URL avoids a rewrite or filter in front of ExternalAuth
   A request that any step denies is not mirrored:

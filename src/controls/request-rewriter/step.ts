@@ -73,6 +73,7 @@ type Edit = (request: RequestHead, exchange: StepExchange, captures?: Captures) 
 /** Changes requests by the instructions of a rewriter, one after the other. */
 export class RequestRewriter implements CompiledControl {
   readonly editedHeaders: readonly string[] | undefined;
+  readonly replacedHeaders: readonly string[];
   readonly #edits: readonly Edit[];
   /** The literal texts that the instructions write into the path. */
   readonly #pathTexts: readonly string[];
@@ -87,6 +88,9 @@ export class RequestRewriter implements CompiledControl {
         how === 'replace' ? second : first.split(/\$(?:\d|\{\w+\})/),
       );
     this.editedHeaders = headersRewrittenBy({ instructions });
+    this.replacedHeaders = instructions.flatMap(([what, how = '', name = '']) =>
+      what === 'header' && ['set', 'expand', 'delete'].includes(how) ? name.toLowerCase() : [],
+    );
     const ofTarget = instructions.filter(([what = '']) => /^(path|params?)$/.test(what)).join();
     this.#derivesQueryFromUrl =
       /param|\?/.test(ofTarget) && !/\$\{(client_ip|request_id|host)\}/.test(ofTarget);

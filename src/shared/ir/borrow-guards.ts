@@ -1,8 +1,15 @@
 /** Which guards of a rule apply to the requests of another rule with a similar path. */
 import { perObject } from '../util/lazy.js';
+import { modifiedHeaders } from './http-filter.js';
 import type { HttpRule } from './http.js';
 import { mergeGuards, pathsOf } from './merge-guards.js';
-import { isControl, isTricksterFilter, restricts, type RuleControl } from './request-order.js';
+import {
+  isControl,
+  isPolicyRewrite,
+  isTricksterFilter,
+  restricts,
+  type RuleControl,
+} from './request-order.js';
 
 /**
  * Returns `rule` with those guards of `others` that can refuse a request, or undefined if they cannot apply.
@@ -18,6 +25,24 @@ export function borrowGuards(
     step.isDetecting === true || (isTricksterFilter(step) && editedBy(step.key)?.length === 0);
   const lenders = others.map((other) => without(other, refusesNothing));
   return mergeGuards(rule, lenders, editedBy);
+}
+
+/** The request headers that the modifiers and rewrites of `other` set or remove, except those of steps that `rule` has too. */
+export function headersReplacedBy(
+  other: HttpRule,
+  rule: HttpRule,
+  replacedBy: (key: string) => readonly string[] | undefined,
+): readonly string[] {
+  const names = pathsOf(other)
+    .flat()
+    .flatMap((step) => {
+      if (step.type === 'request-headers') return modifiedHeaders({ ...step, add: [] });
+      const isRewrite = step.type === 'control' && isPolicyRewrite(step);
+      return isRewrite && rule.accessControls?.includes(step.key) !== true
+        ? (replacedBy(step.key) ?? [])
+        : [];
+    });
+  return [...new Set(names)].filter((name) => name !== 'host');
 }
 
 /** A rule as a regular expression takes it over: limits do not decide who may enter. */

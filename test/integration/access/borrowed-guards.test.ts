@@ -50,7 +50,7 @@ describe('the guards of a rule with a similar path', function () {
 
   for (const name of ['api', 'next', 'app'])
     fixture.service(name, ({ url, headers }, response) =>
-      response.end(`${name} ${url} ${String(headers['x-key'] ?? headers['x_key'] ?? '-')}`),
+      response.end(`${name} ${url} ${String(headers['x-key'] ?? headers['x_key'] ?? headers.cookie ?? '-')}`),
     );
   fixture.service('auth', ({ headers }, response) =>
     response.writeHead(headers.authorization ? 200 : 401, { 'x-key': 'secret' }).end(),
@@ -63,8 +63,32 @@ describe('the guards of a rule with a similar path', function () {
     proxy: [{}, snippet('proxy_set_header X-Key secret;')],
     login: [{}, { authentication: { basic: { ...BASIC, userHeader: 'X-Key' } } }],
     service: [{ filters: [AUTH] }],
+    rewriter: [
+      {},
+      { ipACL: { allow: ['127.0.0.0/8'] }, requestRewriter: [['header', 'set', 'X-Key', 'secret']] },
+    ],
+    modifier: [{ filters: [setting('X-Key', 'secret')] }, { ipACL: { allow: ['127.0.0.0/8'] } }],
   } as const;
   for (const [name, [rule, policy]] of Object.entries(SETTERS)) site(name, rule, policy);
+  site(
+    'removed',
+    {
+      filters: [
+        AUTH,
+        { type: 'RequestHeaderModifier', requestHeaderModifier: { remove: ['Authorization', 'X-Key'] } },
+      ],
+    },
+    undefined,
+    { filters: [setting('X-Key', 'own')] },
+  );
+  site('cookies', {
+    filters: [
+      filter(
+        'cookies',
+        `headers.set('cookie', headers.get('cookie').replace(/; (_ga|role)=\\w+/g, '') + '; role=guest');`,
+      ),
+    ],
+  });
   site('twice', { filters: [AUTH] }, undefined, { filters: [AUTH] });
   site('own', { filters: [setKey] }, undefined, { filters: [setting('X-Key', 'own')] });
   site(
@@ -125,7 +149,28 @@ describe('the guards of a rule with a similar path', function () {
     {},
     snippet('auth_request /check;', 'location = /check { proxy_pass http://auth.shop.svc; }'),
   );
-  site('slash', at('/docs', 'Exact'), snippet('return 301 /docs/;'));
+  site('tracking', {}, snippet('if ($request_uri ~ "fbclid=") { return 301 $uri; } deny all;'));
+  site(
+    'port',
+    {},
+    snippet('if ($http_host != port.test) { return 301 $scheme://port.test$request_uri; } deny all;'),
+  );
+  site('header', {}, snippet('if ($http_x_again) { rewrite ^ $request_uri? redirect; } deny all;'));
+  site('prompt', {}, snippet('if ($cookie_session = "") { return 302 $uri?login; }'));
+  site('script', {
+    filters: [filter('script', `url.search = '?login'; return Response.redirect(url.href, 302);`)],
+  });
+  site('checked', {}, snippet('rewrite ^(.+js)$ $1 redirect; deny all;'));
+  site('unless', {}, snippet('if ($args = staff) { break; } return 302 /login;'));
+  site('secure', {}, snippet('return 301 https://$host$request_uri;'));
+  const MOVES = {
+    slash: 'return 301 /docs/;',
+    append: 'return 301 $uri/;',
+    everything: 'rewrite ^(.*)$ $1/ permanent;',
+    optional: 'rewrite ^/docs/?$ /docs/ permanent;',
+  };
+  for (const [name, text] of Object.entries(MOVES)) site(name, at('/docs', 'Exact'), snippet(text));
+  site('lower', at('/Docs'), snippet('return 301 /docs/;'));
 
   site('limited', {}, { rateLimits: [{ limit: 1, window: '24h' }], requestBody: { maxSize: '1Ki' } });
   site(
@@ -193,9 +238,47 @@ describe('the guards of a rule with a similar path', function () {
     expect(await statusesOf('denied', PATHS)).to.deep.equal([403, 403, 403]);
   });
 
-  it("skip a redirect to the request's own path only if it would loop", async () => {
-    expect(await statusesOf('slash', ['/docs', '/docs/', '/docs/?page=2'])).to.deep.equal([301, 200, 200]);
-    expect(await statusesOf('cleanup', ['/api/main.js', '/api/main.js?a'])).to.deep.equal([403, 403]);
+  it('remove the headers of a modifier only after the logins have read them', async () => {
+    for (const path of PATHS)
+      expect((await send('removed', path, passwordOf('ann'))).body).to.equal(`app ${path} own`);
+  });
+
+  it('remove only the cookies that they change', async () => {
+    const cookie = 'session=a; _ga=1; role=admin';
+    expect((await send('cookies', '/api/x', { cookie })).body).to.equal('api /api/x session=a; role=guest');
+    for (const path of PATHS)
+      expect((await send('cookies', path, { cookie })).body).to.equal(`app ${path} session=a`);
+  });
+
+  for (const [name, query, status] of [
+    ['cleanup', '?a', 301],
+    ['tracking', '?fbclid=1', 301],
+    ['header', '', 302],
+    ['prompt', '?login', 302],
+    ['script', '?login', 302],
+    ['unless', '', 302],
+    ['secure', '', 301],
+  ] as const)
+    it(`${name}: send a redirect that may precede a check, or be one`, async () => {
+      for (const path of PATHS)
+        expect((await send(name, path + query, { 'x-again': '1' })).status, path).to.equal(status);
+    });
+
+  it('send a redirect that only removes the port', async () => {
+    for (const path of PATHS)
+      expect((await fixture.send({ host: 'port.test:8080', path })).status).to.equal(301);
+  });
+
+  it("still check a request after they have skipped a redirect to the request's own URL", async () => {
+    expect(await statusesOf('checked', ['/api/main.js'])).to.deep.equal([403]);
+  });
+
+  it('do not include a snippet that only moves content', async () => {
+    for (const name of Object.keys(MOVES))
+      expect(await statusesOf(name, ['/docs', '/docs/', '/docs/?page=2']), name).to.deep.equal([
+        301, 200, 200,
+      ]);
+    expect(await statusesOf('lower', ['/Docs/page', '/docs/', '/docs/page'])).to.deep.equal([301, 200, 200]);
   });
 
   it('limit other spellings, but not the requests that a pattern takes', async () => {

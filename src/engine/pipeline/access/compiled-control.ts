@@ -39,6 +39,8 @@ export interface CompiledControl {
   readonly hasResponseHook?: boolean;
   /** The headers that a rewrite or filter changes. Undefined if they are unknown, or if it changes more than headers. */
   readonly editedHeaders?: readonly string[] | undefined;
+  /** The headers that a rewrite sets or deletes. */
+  readonly replacedHeaders?: readonly string[];
   /**
    * Whether the path now selects another `location` of the snippet than when the control allowed the request.
    */

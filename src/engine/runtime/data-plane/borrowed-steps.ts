@@ -1,4 +1,4 @@
-/** Compiles the guards that a request takes over from a rule with a similar path, so that they run in its `Trial`. */
+/** Compiles the guards that a request takes over from a rule with a similar path, so that they run in its `BorrowedRun`. */
 import type { HttpFilter } from '../../../shared/ir/http-filter.js';
 import type { RuleControl } from '../../../shared/ir/request-order.js';
 import { perObject } from '../../../shared/util/lazy.js';
@@ -11,7 +11,7 @@ import type { FilterServices } from '../../pipeline/filters/compile-filters.js';
 import { setProxyHeaders } from '../../scripting/snippets/header-edits.js';
 import { failingClosed } from '../../scripting/snippets/snippet-control.js';
 import { SNIPPET_RUN } from '../../scripting/snippets/snippet-state.js';
-import { Trial } from './trial.js';
+import { BorrowedRun, removeClientHeader } from './borrowed-run.js';
 
 export interface BorrowedControl {
   readonly step: RuleControl;
@@ -47,14 +47,17 @@ export function withBorrowedFilters(
   return {
     ...services,
     wrapAuthorization: (filter, step) =>
-      borrowed.includes(filter) ? { run: (exchange) => Trial.of(exchange).run(step) } : step,
+      borrowed.includes(filter) ? { run: (exchange) => BorrowedRun.of(exchange).run(step) } : step,
   };
 }
 
-/** The last step of a rule with borrowed snippets, because `proxy_set_header` follows the logins that read those headers. */
+/**
+ * Removes the client's values of the headers that a borrowed `proxy_set_header` would replace. This step comes last, because
+ * a login may still need such a header, as with `proxy_set_header Authorization ""`.
+ */
 export const REMOVE_PROXY_HEADERS: RequestStep = {
   run: (exchange) =>
-    Trial.of(exchange).runOnCopy({
+    BorrowedRun.of(exchange).runScript({
       run: (view) =>
         failingClosed(view, () => {
           for (const { settings, state } of SNIPPET_RUN.get(view)?.selected.values() ?? [])
@@ -64,6 +67,16 @@ export const REMOVE_PROXY_HEADERS: RequestStep = {
     }),
 };
 
+/** Does the same for the headers that the other rule's modifiers and rewrites would set or remove. */
+export function headerRemoval(names: readonly string[]): RequestStep {
+  return {
+    run: ({ request }) => {
+      for (const name of names) removeClientHeader(request.fields, name);
+      return CONTINUE;
+    },
+  };
+}
+
 /** Filters, snippets and the other controls that both check and edit. They are synchronous. */
 function isScript({ role }: RuleControl): boolean {
   return role === 'guard' || role === 'router';
@@ -72,8 +85,8 @@ function isScript({ role }: RuleControl): boolean {
 function borrowedSlot(slot: ControlSlot, { step, backends }: BorrowedControl): ControlSlot {
   if (step.role === 'limit') return borrowedLimit(slot);
   const run: RequestStep['run'] = (exchange) => {
-    const trial = Trial.of(exchange);
-    return isScript(step) ? trial.runScript(slot, backends) : trial.run(slot);
+    const borrowed = BorrowedRun.of(exchange);
+    return isScript(step) ? borrowed.runScript(slot, backends) : borrowed.run(slot);
   };
   return overriding(slot, { run });
 }
@@ -83,7 +96,7 @@ function borrowedLimit(slot: ControlSlot): ControlSlot {
   const viewOf = perObject((control: CompiledControl) =>
     overriding(control, {
       admitBy: (exchange, request, others) =>
-        control.admitBy?.(exchange, Trial.of(exchange).withHeaderEdits(request), others) ??
+        control.admitBy?.(exchange, BorrowedRun.of(exchange).withHeaderEdits(request), others) ??
         slot.run(exchange),
     }),
   );

@@ -1,4 +1,4 @@
-import { borrowGuards } from '../../../shared/ir/borrow-guards.js';
+import { borrowGuards, headersReplacedBy } from '../../../shared/ir/borrow-guards.js';
 import { type HttpFilter, receivesAnySpelling } from '../../../shared/ir/http-filter.js';
 import type { HttpRule } from '../../../shared/ir/http.js';
 import { controlsOf, stepsOf } from '../../../shared/ir/request-order.js';
@@ -13,6 +13,7 @@ import type { Candidate } from '../../pipeline/routing/candidate.js';
 import type { GuardMerger } from '../../pipeline/routing/guard-readings.js';
 import {
   type BorrowedControl,
+  headerRemoval,
   REMOVE_PROXY_HEADERS,
   withBorrowedControls,
   withBorrowedFilters,
@@ -35,16 +36,19 @@ export function guardMerger(
   const merge = (found: Match, others: readonly Match[]): Merge => {
     const slots = controls.slotsFor();
     const inputs = new Map<ControlSlot, CompiledControl | undefined>();
-    const merged = borrowGuards(
-      found.source.rule,
-      [...new Set(others.map(({ source }) => source.rule))],
-      (key) => {
-        const slot = slots.slotOf(key);
-        inputs.set(slot, slot.control);
-        return slot.control?.editedHeaders;
-      },
+    const controlOf = (key: string): CompiledControl | undefined => {
+      const slot = slots.slotOf(key);
+      inputs.set(slot, slot.control);
+      return slot.control;
+    };
+    const rules = [...new Set(others.map(({ source }) => source.rule))];
+    const merged = borrowGuards(found.source.rule, rules, (key) => controlOf(key)?.editedHeaders);
+    const entry = merged && compileMerged(merged, found, others, { slots, services });
+    const replaced = rules.flatMap((other) =>
+      headersReplacedBy(other, found.source.rule, (key) => controlOf(key)?.replacedHeaders),
     );
-    return { entry: merged && compileMerged(merged, found, others, { slots, services }), inputs };
+    if (!entry || replaced.length === 0) return { entry, inputs };
+    return { entry: { ...entry, requestSteps: [...entry.requestSteps, headerRemoval(replaced)] }, inputs };
   };
   // A regular expression can take all requests of a guarded prefix, so the usual case of one other rule is compiled once.
   const mergedWith = perObject((_entry: RuleEntry) => new WeakMap<HttpRule, Merge>());

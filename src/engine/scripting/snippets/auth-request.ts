@@ -11,9 +11,9 @@ import { isAboutContent, isForwardable } from '../../pipeline/filters/external-a
 import { findLocation } from './find-location.js';
 import { editHeaders, setAuthority, setProxyHeaders } from './header-edits.js';
 import { passedAuthority, passedTarget, upstreamOf } from './proxy-pass.js';
-import { isRedirect, toResponse } from './send-reply.js';
+import { type Reply, isRedirect, toResponse } from './send-reply.js';
 import { type Selection, SnippetRun } from './snippet-state.js';
-import { type Reply, StatementRunner } from './statement-runner.js';
+import { StatementRunner } from './statement-runner.js';
 import { encodePath, toHeaderText, toTargetText } from './uri-text.js';
 import {
   ANONYMOUS,

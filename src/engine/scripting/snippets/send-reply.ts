@@ -2,8 +2,14 @@ import type { BlockSettings } from '../../../shared/ir/snippet.js';
 import { FieldList } from '../../pipeline/exchange/message/fields.js';
 import { PlainResponseHead } from '../../pipeline/exchange/message/heads.js';
 import type { SnippetState } from './snippet-state.js';
-import type { Reply } from './statement-runner.js';
 import { toHeaderText } from './uri-text.js';
+
+/** The response of `return`, or of a `rewrite` that redirects. */
+export interface Reply {
+  readonly status: number;
+  /** The target of a redirect, otherwise the body. */
+  readonly text?: string | undefined;
+}
 
 const REDIRECTS: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
 /** nginx's status for closing the connection without a response. */

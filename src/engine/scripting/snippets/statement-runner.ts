@@ -6,16 +6,10 @@ import {
   type RewriteStatement,
   type Statement,
 } from '../../../shared/ir/snippet.js';
+import { absoluteUrl, type Reply } from './send-reply.js';
 import type { SnippetState } from './snippet-state.js';
 import { encodeArgument, encodePath } from './uri-text.js';
 import { rewriteTarget } from '../../../shared/formats/http/rewrite-target.js';
-
-/** The response of `return`, or of a `rewrite` that redirects. */
-export interface Reply {
-  readonly status: number;
-  /** The target of a redirect, otherwise the body. */
-  readonly text?: string | undefined;
-}
 
 /** Runs the statements of one block for one request, as nginx's rewrite module does. */
 export class StatementRunner {
@@ -28,6 +22,7 @@ export class StatementRunner {
   hasBuiltPath = false;
   /** `$uri` when the statements of `rewrite-target` began. */
   uriBeforeTarget: string | undefined = undefined;
+  #hasTestedCondition = false;
   readonly #block: Block;
   readonly #state: SnippetState;
 
@@ -55,6 +50,7 @@ export class StatementRunner {
         this.#set(statement);
         return true;
       case 'if':
+        this.#hasTestedCondition = true;
         if (this.#holds(statement.condition) === statement.condition.isNegated) return true;
         this.settings = statement.settings ?? this.#block.settings;
         return this.#runAll(statement.statements);
@@ -102,6 +98,7 @@ export class StatementRunner {
     );
     if (isRedirect) {
       const text = query === '' ? path : `${path}?${query}`;
+      if (this.#skipsRedirect(text)) return true;
       this.reply = { status: flag === 'permanent' ? 301 : 302, text };
       return false;
     }
@@ -110,6 +107,16 @@ export class StatementRunner {
     state.args = query;
     this.needsRouting = flag !== 'break';
     return flag === 'none';
+  }
+
+  /**
+   * The snippet of a rule with a similar path skips a redirect to the request's own URL, which would loop. Its later checks
+   * still run. After an `if`, the redirect may be how the snippet refuses a client, so it is sent.
+   */
+  #skipsRedirect(target: string): boolean {
+    const { isBorrowed, client, originalPath } = this.#state.exchange;
+    if (isBorrowed !== true || this.#hasTestedCondition) return false;
+    return absoluteUrl(target, this.#state) === `${client.scheme}://${client.authority}${originalPath}`;
   }
 }
 

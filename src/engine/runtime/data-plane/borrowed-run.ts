@@ -1,19 +1,19 @@
 /**
- * The guards of a rule with a similar path can refuse a request, but never change it. They see each other's edits, as in
- * their own rule. The request only loses the client's values of the headers that they would change.
+ * The guards of a rule with a similar path can refuse a request, but their edits do not reach the backend. They see each
+ * other's edits, as in their own rule. The request loses the client's values of the headers and cookies that they change.
  */
 import { overriding } from '../../../shared/util/overriding.js';
 import type { Caller } from '../../pipeline/exchange/authentication/caller.js';
 import { isForwardingHeader } from '../../pipeline/exchange/client-address/resolve-client.js';
 import type { PipelineExchange, RequestStep, RuleEntry } from '../../pipeline/exchange/exchange.js';
+import {
+  cookiePairsOf,
+  lenientCookieNameOf,
+  removeCookies,
+} from '../../pipeline/exchange/message/cookies.js';
 import { guardHeader, removeEverySpelling } from '../../pipeline/exchange/message/field-spellings.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
-import {
-  hostnameOf,
-  PlainRequestHead,
-  type RequestHead,
-  type ResponseHead,
-} from '../../pipeline/exchange/message/heads.js';
+import { PlainRequestHead, type RequestHead } from '../../pipeline/exchange/message/heads.js';
 import { Slot, withPrivateSlots } from '../../pipeline/exchange/slot.js';
 import {
   changedHeaders,
@@ -22,20 +22,17 @@ import {
   type Snapshot,
   snapshotOf,
 } from '../../pipeline/exchange/steps/request-edits.js';
-import { CONTINUE, RESPONDED, type StepOutcome } from '../../pipeline/exchange/steps/step-outcome.js';
+import { CONTINUE, type StepOutcome } from '../../pipeline/exchange/steps/step-outcome.js';
 import { FILTER_EFFECTS, HAS_PROXY_PASS } from '../../pipeline/exchange/steps/step-slots.js';
-import { isRedirect } from '../../scripting/snippets/send-reply.js';
 import { SNIPPET_RUN, SnippetRun } from '../../scripting/snippets/snippet-state.js';
 
-const TRIAL = new Slot<Trial>();
+const BORROWED_RUN = new Slot<BorrowedRun>();
 
 const TARGET_PARTS = ['method', 'authority', 'path', 'query'] as const;
 type Target = Record<(typeof TARGET_PARTS)[number], string>;
 
-type Response = Parameters<PipelineExchange['sendResponse']>;
-
 /** Runs the borrowed steps of one request, and keeps their edits apart from it. */
-export class Trial {
+export class BorrowedRun {
   readonly #exchange: PipelineExchange;
   readonly #rule: RuleEntry | undefined;
   /** The exchange as borrowed steps see it. It is one object, because the state of a snippet keeps it for later steps. */
@@ -44,67 +41,41 @@ export class Trial {
   /** The values of each header that a step has changed. */
   readonly #headers = new Map<string, readonly string[]>();
   #target: Partial<Target> | undefined = undefined;
-  /** While a script runs, its redirects to the request's own path are collected here instead of being sent. */
-  #redirects: { readonly query: string; readonly response: Response }[] | undefined = undefined;
 
   private constructor(exchange: PipelineExchange) {
     this.#exchange = exchange;
     this.#rule = exchange.rule;
     this.#overrides = Object.assign(
       withPrivateSlots(exchange, [SNIPPET_RUN, FILTER_EFFECTS, HAS_PROXY_PASS]),
-      {
-        isBorrowed: true,
-        matchingRule: () => undefined,
-        sendResponse: (...response: Response) => {
-          const query = this.#redirects && queryOfRedirectToOwnPath(response[0], exchange);
-          if (query === undefined) exchange.sendResponse(...response);
-          else this.#redirects?.push({ query, response });
-        },
-      },
+      { isBorrowed: true, matchingRule: () => undefined },
     );
     this.#view = overriding(exchange, this.#overrides);
   }
 
-  /** A request that is rerouted to another rule starts a new trial. */
-  static of(exchange: PipelineExchange): Trial {
-    const known = TRIAL.get(exchange);
-    return known && known.#rule === exchange.rule ? known : TRIAL.set(exchange, new Trial(exchange));
+  /** A request that is rerouted to another rule starts a new run. */
+  static of(exchange: PipelineExchange): BorrowedRun {
+    const known = BORROWED_RUN.get(exchange);
+    return known && known.#rule === exchange.rule
+      ? known
+      : BORROWED_RUN.set(exchange, new BorrowedRun(exchange));
   }
 
-  /** A built-in login reveals hidden credentials only in the request itself, so a step gets no copy unless it needs one. */
+  /**
+   * Runs a login or a check. Until a borrowed step has edited the request, the step gets the original, because the
+   * credentials that other steps must not see are put back only there.
+   */
   run(step: RequestStep): StepOutcome {
     const hasEdits = this.#headers.size > 0 || this.#target !== undefined;
     return this.#run(step, hasEdits ? this.#copy() : this.#exchange.request);
   }
 
-  runOnCopy(step: RequestStep): StepOutcome {
-    return this.#run(step, this.#copy());
-  }
-
   /**
-   * Runs a synchronous step that may edit a request before it refuses it. Every response counts as a refusal, except a
-   * redirect that would loop, such as the one to `/docs/` for `/docs/`.
+   * Runs a filter or snippet on a copy of the request. Every response that it sends counts as a refusal.
+   *
+   * @param backends those of the script's own rule, among which it may choose.
    */
-  runScript(step: RequestStep, backends: RuleEntry['backends']): StepOutcome {
-    const rule = this.#rule && { ...this.#rule, backends };
-    const attempt = (request: RequestHead) => {
-      this.#redirects = [];
-      const outcome = this.#run(step, request, rule);
-      const [redirect] = this.#redirects;
-      this.#redirects = undefined;
-      return { outcome, redirect };
-    };
-    const { outcome, redirect } = attempt(this.#copy());
-    if (!redirect) return outcome;
-    const next = this.#copy();
-    const [path, query] = partsOf(next.path);
-    if (redirect.query === query) return CONTINUE;
-    // A redirect that only cleans up the query may precede the script's check, and does not loop.
-    next.path = path + redirect.query;
-    const repeat = attempt(next);
-    if (repeat.redirect?.query === redirect.query) return CONTINUE;
-    if (repeat.redirect || repeat.outcome === CONTINUE) this.#exchange.sendResponse(...redirect.response);
-    return RESPONDED;
+  runScript(step: RequestStep, backends?: RuleEntry['backends']): StepOutcome {
+    return this.#run(step, this.#copy(), this.#rule && backends ? { ...this.#rule, backends } : this.#rule);
   }
 
   withHeaderEdits(request: Snapshot): Snapshot {
@@ -167,16 +138,22 @@ export class Trial {
     const { fields } = this.#exchange.request;
     const changed = changedHeaders(before, after);
     const replaced = after.replacedNames?.slice(before.replacedNames?.length) ?? [];
+    const cookies = changed.includes('cookie') ? changedCookies(before, after) : undefined;
     for (const name of changed) this.#headers.set(name, after.getAll(name));
     if (after === fields) {
       copyHeaders(before, fields, changed);
       fields.replacedNames = before.replacedNames;
     }
-    // Neither another spelling nor a trailer may stand in for a header that a step has read or replaced.
-    for (const guard of after.guardedNames ?? []) (fields.guardedNames ??= new Set()).add(guard);
-    for (const name of replaced) guardHeader(fields, name);
-    for (const name of changed) if (isFromClient(fields, name)) removeEverySpelling(fields, name);
+    guardHeaders(fields, after.guardedNames, replaced);
+    for (const name of changed) if (name !== 'cookie' && fields.has(name)) removeClientHeader(fields, name);
+    if (cookies) removeCookies(fields, (name) => cookies.has(name));
   }
+}
+
+/** Neither another spelling nor a trailer may stand in for a header that a step has read or replaced. */
+function guardHeaders(fields: Fields, read: Fields['guardedNames'], replaced: readonly string[]): void {
+  for (const guard of read ?? []) (fields.guardedNames ??= new Set()).add(guard);
+  for (const name of replaced) guardHeader(fields, name);
 }
 
 function targetOf({ method, authority, path: target }: RequestHead): Target {
@@ -184,8 +161,16 @@ function targetOf({ method, authority, path: target }: RequestHead): Target {
   return { method, authority, path, query };
 }
 
-function isFromClient(fields: Fields, name: string): boolean {
-  return fields.has(name) && !isForwardingHeader(name) && fields.replacedNames?.includes(name) !== true;
+/** Removes a header unless the gateway or a step of the request's own rule has set it. */
+export function removeClientHeader(fields: Fields, name: string): void {
+  if (!isForwardingHeader(name) && fields.replacedNames?.includes(name) !== true)
+    removeEverySpelling(fields, name);
+}
+
+/** The names of the cookies that were added, removed or given another value. */
+function changedCookies(before: Fields, after: Fields): ReadonlySet<string> {
+  const pairsOf = (fields: Fields) => new Set(cookiePairsOf(fields.getAll('cookie')));
+  return new Set(pairsOf(before).symmetricDifference(pairsOf(after)).values().map(lenientCookieNameOf));
 }
 
 /** The cache, limits and logs still learn who the caller is. */
@@ -193,20 +178,4 @@ function withIdentityOf(earlier: Caller | undefined, caller: Caller | undefined)
   const identity = earlier?.identity ?? [];
   if (!caller || caller.identity.length === identity.length) return caller;
   return { ...caller, identity, principal: caller.principal ?? '' };
-}
-
-/** Undefined for any other response. A redirect with a cookie is a challenge, which the next request passes. */
-function queryOfRedirectToOwnPath(
-  { status, fields }: ResponseHead,
-  { client: { scheme, authority }, originalPath }: PipelineExchange,
-): string | undefined {
-  if (!isRedirect(status) || fields.has('set-cookie')) return undefined;
-  const own = URL.parse(`${scheme}://${authority}${originalPath}`);
-  const target = own && URL.parse(fields.get('location') ?? '', own.href);
-  if (!target) return undefined;
-  // In a snippet, `$host` has no port.
-  const isOwnHost = target.host === own.host || target.host === hostnameOf(authority);
-  return target.protocol === own.protocol && isOwnHost && target.pathname === own.pathname
-    ? target.search
-    : undefined;
 }
