@@ -50,6 +50,10 @@ export const withoutLimits = perObject((rule: HttpRule): HttpRule =>
   without(rule, ({ role, key }) => role === 'limit' || key.startsWith('body-limit/')),
 );
 
+export function hasRedirectingSnippet({ steps = [] }: HttpRule): boolean {
+  return steps.some((step) => isControl(step) && step.alwaysRedirects === true);
+}
+
 /** Names each guard of a rule once. */
 export const guardNamesOf = perObject((rule: HttpRule): readonly string[] => {
   const names = pathsOf(rule).flatMap((steps) =>

@@ -14,7 +14,7 @@ export function coveredGuards(
   const problems = new Map<string, FileProblem>();
   const losses = new GuardLosses(configuration.accessControls);
   for (const overlap of patternOverlaps(configuration, cluster.Service, (rule) =>
-    losses.mayGuardByRewrite(rule),
+    losses.concernsSpellings(rule),
   )) {
     const { outcome, own, guarded } = overlap;
     const id = routeId(guarded.route.key);

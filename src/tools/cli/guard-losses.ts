@@ -1,7 +1,7 @@
 /** Names the parts of a protected rule that do not apply to the requests of a rule with a similar path. */
 import { identityHeadersOfLogin } from '../../controls/authentication/definition.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
-import { guardNamesOf, withoutLimits } from '../../shared/ir/borrow-guards.js';
+import { guardNamesOf, hasRedirectingSnippet, withoutLimits } from '../../shared/ir/borrow-guards.js';
 import type { HttpRule } from '../../shared/ir/http.js';
 import { beginsRewriteTarget, type Block, type Statement } from '../../shared/ir/snippet.js';
 import type { PatternOverlap } from '../diff/pattern-overlaps.js';
@@ -16,7 +16,8 @@ export class GuardLosses {
   }
 
   of({ outcome, own: { rule: own }, guarded: { rule: guarded } }: PatternOverlap): readonly string[] {
-    const rewrites = this.mayGuardByRewrite(guarded, own) ? ['rewrites'] : [];
+    if (mayGuardByRedirect(guarded)) return hasRedirectingSnippet(own) ? [] : ['redirect'];
+    const rewrites = this.#mayGuardByRewrite(guarded, own) ? ['rewrites'] : [];
     if (outcome === 'spelling') return rewrites;
     const applied = [...guardNamesOf(own), ...guardNamesOf(withoutLimits(guarded))];
     const limits = guardNamesOf(guarded).every((name) => applied.includes(name)) ? [] : ['limits'];
@@ -24,8 +25,13 @@ export class GuardLosses {
     return [...rewrites, ...limits, ...headers.values().map((name) => `header ${name}`)];
   }
 
+  /** Whether a rule may have a guard that the other spellings of its paths lack. */
+  concernsSpellings(rule: HttpRule): boolean {
+    return mayGuardByRedirect(rule) || this.#mayGuardByRewrite(rule);
+  }
+
   /** Whether a snippet or filter that `other` lacks may keep clients out by sending them to another path. */
-  mayGuardByRewrite(rule: HttpRule, other?: HttpRule): boolean {
+  #mayGuardByRewrite(rule: HttpRule, other?: HttpRule): boolean {
     const shared = other ? this.#controlsOf(other) : [];
     return this.#controlsOf(rule).some((control) => {
       if (shared.includes(control)) return false;
@@ -54,6 +60,11 @@ export class GuardLosses {
       );
     });
   }
+}
+
+/** In ingress-nginx's classes, a redirect covers only its own spelling, as in nginx. */
+function mayGuardByRedirect(rule: HttpRule): boolean {
+  return hasRedirectingSnippet(rule) && rule.matchesDecodedPath !== true;
 }
 
 /** Whether a block rewrites the path under a condition, or to a fixed one. The rewrites of `rewrite-target` do not count. */

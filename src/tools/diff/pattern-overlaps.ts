@@ -27,7 +27,7 @@ export interface PatternOverlap {
    * - `exception`: the guards do not apply
    * - `refused`: they cannot apply, so requests get 400
    * - `covered`: the access controls apply to a regular expression's requests, but the limits do not
-   * - `spelling`: the guards apply to another spelling of the path
+   * - `spelling`: another rule serves the path in upper case
    */
   readonly outcome: 'exception' | 'refused' | 'covered' | 'spelling';
   /** The match that routes the request. */
@@ -51,7 +51,6 @@ export function patternOverlaps(
     if (!rules.some(hasPattern ? mayGuard : checksSpellings)) return [];
     const matches = side().candidatesOf(host);
     const similar = SimilarPaths.of([matches]);
-    if (!similar) return [];
     const tables = { similar, paths: new PathTable(matches), side: side() };
     const guarded = matches.filter(({ rule }) => mayGuard(rule));
     return [
@@ -66,7 +65,7 @@ export function patternOverlaps(
 }
 
 interface Tables {
-  readonly similar: SimilarPaths<HttpRule>;
+  readonly similar: SimilarPaths<HttpRule> | undefined;
   readonly paths: PathTable<HttpRule>;
   readonly side: Side;
 }
@@ -90,20 +89,18 @@ function outcomeOf(
   other: Match,
   { similar, side }: Tables,
 ): PatternOverlap['outcome'] {
-  const { guards, exceptions } = similar.match(request, own);
+  const { guards = [], exceptions = [] } = similar?.match(request, own) ?? {};
   if (exceptions.includes(other)) return 'exception';
   const rule = guards.find((one) => one.rule === other.rule)?.source.rule;
   return rule && !neverForwards(rule) && !side.withGuardsOf(own.rule, [rule]) ? 'refused' : 'covered';
 }
 
-function spellingOverlapsOf({ rule, source }: Match, { similar, paths }: Tables): readonly PatternOverlap[] {
+function spellingOverlapsOf({ rule, source }: Match, { paths }: Tables): readonly PatternOverlap[] {
   const { path } = source.match;
   const example = (isExpression(path) ? (samplesOf(path.value)[0] ?? '') : path.value).toUpperCase();
-  const request = requestFor(example || '/', [source.match]);
-  const own = paths.match(request);
-  if (!own || neverForwards(own.rule)) return [];
-  const applies = similar.match(request, own).guards.some((one) => one.rule === rule);
-  return applies ? [{ outcome: 'spelling', own: own.source, guarded: source, example }] : [];
+  const own = paths.match(requestFor(example || '/', [source.match]));
+  const isOtherRule = /[A-Z]/.test(example) && own && own.rule !== rule && !neverForwards(own.rule);
+  return isOtherRule ? [{ outcome: 'spelling', own: own.source, guarded: source, example }] : [];
 }
 
 /** Whether a reader could miss that the expression takes requests of `other`. */

@@ -7,7 +7,7 @@
  */
 import { comparePatterns } from '../../../shared/formats/http/location-pattern.js';
 import { foldCase } from '../../../shared/formats/http/path-readings.js';
-import { guardNamesOf, withoutLimits } from '../../../shared/ir/borrow-guards.js';
+import { guardNamesOf, hasRedirectingSnippet, withoutLimits } from '../../../shared/ir/borrow-guards.js';
 import type { HttpRule } from '../../../shared/ir/http.js';
 import { lazy } from '../../../shared/util/lazy.js';
 import type { RequestHead } from '../exchange/message/heads.js';
@@ -65,10 +65,10 @@ export class SimilarPaths<R> {
 }
 
 /** A redirect, by a filter or a snippet, protects its paths only if it leads to their HTTPS form, where a login may apply. */
-function movesContent({ filters, steps = [] }: HttpRule): boolean {
+function movesContent(rule: HttpRule): boolean {
   return (
-    steps.some((step) => step.type === 'control' && step.alwaysRedirects === true) ||
-    filters.some(
+    hasRedirectingSnippet(rule) ||
+    rule.filters.some(
       (one) =>
         one.type === 'redirect' &&
         (one.path !== undefined || one.hostname !== undefined || one.scheme !== 'https'),

@@ -104,6 +104,13 @@ describe('validate, with a regular expression beside a guarded prefix', () => {
       [],
       ['rewrites to paths such as /admin/x.php', 'rewrites to paths such as /ADMIN'],
     ],
+    [
+      'a redirect of every request',
+      { nginx: { locationSnippet: 'return 302 /login;' } },
+      [],
+      [],
+      ['redirect to paths such as /admin/x.php', 'redirect to paths such as /ADMIN'],
+    ],
     ['a rewrite that strips the prefix', STRIPPING, [], [], []],
   ] as const)
     it(`notes what other rules do not take over of ${title}`, () => {
