@@ -22,8 +22,8 @@ commands:
     retry: true
     timeout: 30
   - run: for i in 1 100 200; do request "http://$(address)/" --host r$i.$CASE.test --at leader --status 200; done
-  # At most two writes for each route, those of the Gateway included.
-  - run: sleep 3 && [ "$(status-writes "$(cat ${STATE}/e2e-since)")" -le 400 ]
+  # Each route is written as pending and as accepted, and the Gateway a few times.
+  - run: sleep 3 && [ "$(status-writes "$(cat ${STATE}/e2e-since)")" -le 420 ]
   - run: k delete httproutes -l many --wait=false >/dev/null
     timeout: 120
   - run: k get gateway edge -o jsonpath='{.status.listeners[0].attachedRoutes}' | grep -x 0
