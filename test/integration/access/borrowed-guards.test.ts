@@ -170,6 +170,11 @@ describe('the guards of a rule with a similar path', function () {
     optional: 'rewrite ^/docs/?$ /docs/ permanent;',
   };
   for (const [name, text] of Object.entries(MOVES)) site(name, at('/docs', 'Exact'), snippet(text));
+  site('slashfilter', {
+    ...at('/docs', 'Exact'),
+    filters: [filter('slash', `return new Response('', { status: 301, headers: { location: '/docs/' } });`)],
+  });
+  site('slashif', at('/docs', 'Exact'), snippet('if ($http_x_keep = "") { return 301 /docs/; }'));
   site('lower', at('/Docs'), snippet('return 301 /docs/;'));
 
   site('limited', {}, { rateLimits: [{ limit: 1, window: '24h' }], requestBody: { maxSize: '1Ki' } });
@@ -271,6 +276,15 @@ describe('the guards of a rule with a similar path', function () {
 
   it("still check a request after they have skipped a redirect to the request's own URL", async () => {
     expect(await statusesOf('checked', ['/api/main.js'])).to.deep.equal([403]);
+  });
+
+  it('skip the redirect by which they add the final slash that a request has', async () => {
+    for (const name of ['slashfilter', 'slashif']) {
+      expect(await statusesOf(name, ['/docs', '/docs/', '/Docs']), name).to.deep.equal([301, 200, 301]);
+      expect((await fixture.send({ host: `${name}.test`, path: '/docs/', method: 'POST' })).status).to.equal(
+        301,
+      );
+    }
   });
 
   it('do not include a snippet that only moves content', async () => {

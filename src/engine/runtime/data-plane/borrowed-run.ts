@@ -13,7 +13,11 @@ import {
 } from '../../pipeline/exchange/message/cookies.js';
 import { guardHeader, removeEverySpelling } from '../../pipeline/exchange/message/field-spellings.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
-import { PlainRequestHead, type RequestHead } from '../../pipeline/exchange/message/heads.js';
+import {
+  PlainRequestHead,
+  type RequestHead,
+  type ResponseHead,
+} from '../../pipeline/exchange/message/heads.js';
 import { Slot, withPrivateSlots } from '../../pipeline/exchange/slot.js';
 import {
   changedHeaders,
@@ -24,6 +28,7 @@ import {
 } from '../../pipeline/exchange/steps/request-edits.js';
 import { CONTINUE, type StepOutcome } from '../../pipeline/exchange/steps/step-outcome.js';
 import { FILTER_EFFECTS, HAS_PROXY_PASS } from '../../pipeline/exchange/steps/step-slots.js';
+import { isRedirect } from '../../scripting/snippets/send-reply.js';
 import { SNIPPET_RUN, SnippetRun } from '../../scripting/snippets/snippet-state.js';
 
 const BORROWED_RUN = new Slot<BorrowedRun>();
@@ -41,13 +46,21 @@ export class BorrowedRun {
   /** The values of each header that a step has changed. */
   readonly #headers = new Map<string, readonly string[]>();
   #target: Partial<Target> | undefined = undefined;
+  #loop: 'impossible' | 'possible' | 'skipped' = 'impossible';
 
   private constructor(exchange: PipelineExchange) {
     this.#exchange = exchange;
     this.#rule = exchange.rule;
     this.#overrides = Object.assign(
       withPrivateSlots(exchange, [SNIPPET_RUN, FILTER_EFFECTS, HAS_PROXY_PASS]),
-      { isBorrowed: true, matchingRule: () => undefined },
+      {
+        isBorrowed: true,
+        matchingRule: () => undefined,
+        sendResponse: (...response: Parameters<PipelineExchange['sendResponse']>) => {
+          if (this.#loop === 'possible' && redirectsToItself(response[0], exchange)) this.#loop = 'skipped';
+          else exchange.sendResponse(...response);
+        },
+      },
     );
     this.#view = overriding(exchange, this.#overrides);
   }
@@ -73,9 +86,24 @@ export class BorrowedRun {
    * Runs a filter or snippet on a copy of the request. Every response that it sends counts as a refusal.
    *
    * @param backends those of the script's own rule, among which it may choose.
+   * @param hasAddedSlash whether the path is an `Exact` path of that rule with a final slash. The script may then be the
+   *   one that adds the slash, so its redirect to the request's own URL is skipped.
    */
-  runScript(step: RequestStep, backends?: RuleEntry['backends']): StepOutcome {
-    return this.#run(step, this.#copy(), this.#rule && backends ? { ...this.#rule, backends } : this.#rule);
+  runScript(step: RequestStep, backends?: RuleEntry['backends'], hasAddedSlash = false): StepOutcome {
+    this.#loop = hasAddedSlash ? 'possible' : 'impossible';
+    const outcome = this.#run(
+      step,
+      this.#copy(),
+      this.#rule && backends ? { ...this.#rule, backends } : this.#rule,
+    );
+    return this.#endScript() ? CONTINUE : outcome;
+  }
+
+  /** Returns whether a redirect was skipped. */
+  #endScript(): boolean {
+    const isSkipped = this.#loop === 'skipped';
+    this.#loop = 'impossible';
+    return isSkipped;
   }
 
   withHeaderEdits(request: Snapshot): Snapshot {
@@ -178,4 +206,15 @@ function withIdentityOf(earlier: Caller | undefined, caller: Caller | undefined)
   const identity = earlier?.identity ?? [];
   if (!caller || caller.identity.length === identity.length) return caller;
   return { ...caller, identity, principal: caller.principal ?? '' };
+}
+
+/** A redirect that sets a cookie or changes the method does not loop, and may be how a script refuses a request. */
+function redirectsToItself(
+  { status, fields }: ResponseHead,
+  { client, originalPath, request }: PipelineExchange,
+): boolean {
+  if (!isRedirect(status) || fields.has('set-cookie') || !['GET', 'HEAD'].includes(request.method))
+    return false;
+  const own = `${client.scheme}://${client.authority}${originalPath}`;
+  return [own, originalPath].includes(fields.get('location') ?? '');
 }

@@ -1,5 +1,6 @@
 /** Compiles the guards that a request takes over from a rule with a similar path, so that they run in its `BorrowedRun`. */
 import type { HttpFilter } from '../../../shared/ir/http-filter.js';
+import type { HttpRule } from '../../../shared/ir/http.js';
 import type { RuleControl } from '../../../shared/ir/request-order.js';
 import { perObject } from '../../../shared/util/lazy.js';
 import { overriding } from '../../../shared/util/overriding.js';
@@ -7,6 +8,7 @@ import type { CompiledControl } from '../../pipeline/access/compiled-control.js'
 import type { ControlSlot, ControlSlots } from '../../pipeline/access/control-slot.js';
 import type { RequestStep, RuleEntry } from '../../pipeline/exchange/exchange.js';
 import { CONTINUE } from '../../pipeline/exchange/steps/step-outcome.js';
+import { partsOf } from '../../pipeline/exchange/steps/request-edits.js';
 import type { FilterServices } from '../../pipeline/filters/compile-filters.js';
 import { setProxyHeaders } from '../../scripting/snippets/header-edits.js';
 import { failingClosed } from '../../scripting/snippets/snippet-control.js';
@@ -17,6 +19,7 @@ export interface BorrowedControl {
   readonly step: RuleControl;
   /** Those of the control's own rule, among which a filter may choose. */
   readonly backends: RuleEntry['backends'];
+  readonly matches: HttpRule['matches'];
 }
 
 /** @param borrowed by key. */
@@ -82,11 +85,14 @@ function isScript({ role }: RuleControl): boolean {
   return role === 'guard' || role === 'router';
 }
 
-function borrowedSlot(slot: ControlSlot, { step, backends }: BorrowedControl): ControlSlot {
+function borrowedSlot(slot: ControlSlot, { step, backends, matches }: BorrowedControl): ControlSlot {
   if (step.role === 'limit') return borrowedLimit(slot);
+  const withSlash = matches.flatMap(({ path }) => (path.type === 'exact' ? `${path.value}/` : []));
   const run: RequestStep['run'] = (exchange) => {
     const borrowed = BorrowedRun.of(exchange);
-    return isScript(step) ? borrowed.runScript(slot, backends) : borrowed.run(slot);
+    return isScript(step)
+      ? borrowed.runScript(slot, backends, withSlash.includes(partsOf(exchange.originalPath)[0]))
+      : borrowed.run(slot);
   };
   return overriding(slot, { run });
 }

@@ -79,7 +79,8 @@ function compileMerged(
     rule: { backends },
   } of others)
     for (const step of controlsOf(stepsOf(source.rule)))
-      if (rule.accessControls?.includes(step.key) !== true) borrowed.set(step.key, { step, backends });
+      if (rule.accessControls?.includes(step.key) !== true)
+        borrowed.set(step.key, { step, backends, matches: source.rule.matches });
   const steps = compileSteps(
     { ...merged, filters: [...rule.filters, ...filters] },
     withBorrowedControls(slots, borrowed),
