@@ -28,8 +28,19 @@ describe("a login of a request that a snippet's rewrite sends to another rule", 
     );
     fixture.service('login', ({ url = '', headers }, response) => {
       calls.push(url);
-      response.writeHead(headers['x-role'] === 'admin' ? 403 : 200, { 'x-user': 'ann' }).end();
+      response
+        .writeHead(headers['x-role'] === 'admin' ? 403 : 200, { 'x-user': url === '/root' ? 'root' : 'ann' })
+        .end();
     });
+    fixture.listenerSet('replaced', undefined, RULES[0]);
+    const above = { kind: 'ListenerSet', name: 'replaced' };
+    fixture.object(k8s.httpRoute('shop/target', above, [{ backendRefs: [{ name: 'app', port: 80 }] }]));
+    fixture.traffic('replaced', {
+      targetRefs: [{ group: 'gateway.networking.k8s.io', ...above }],
+      ...service('/shared'),
+    });
+    fixture.traffic('replaced', service('/root'));
+    fixture.traffic('replaced', REWRITE);
     fixture.filter(
       'role',
       `export function onRequest({ url, headers }) { if (url.pathname.startsWith('/new')) headers.set('x-role', 'admin'); }`,
@@ -65,6 +76,10 @@ describe("a login of a request that a snippet's rewrite sends to another rule", 
 
   it('is called once if both rules have it, and the backend gets its identity', async () => {
     expect(await send('shared', { 'x-user': 'root' })).to.deep.equal(['/shared', '/new/x ann']);
+  });
+
+  it('replaces the identity that a later login of the first rule has set', async () => {
+    expect(await send('replaced')).to.deep.equal(['/shared', '/root', '/new/x ann']);
   });
 
   it('does not replace the login of the other rule', async () => {

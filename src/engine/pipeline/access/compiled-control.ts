@@ -52,6 +52,8 @@ export interface CompiledControl {
   ownsBackend?(exchange: PipelineExchange): boolean;
   /** Allows the request, responds to it, or suspends it until an external check completes. */
   admit(exchange: PipelineExchange): StepOutcome;
+  /** Like `admit`, but an authenticator that has already checked the request applies that verdict again. */
+  readmit?(exchange: PipelineExchange): StepOutcome;
   /**
    * Whether the control allows a TCP or TLS connection or a UDP session from this address. Undefined if that cannot
    * be determined.

@@ -87,8 +87,8 @@ export class StepInteractions {
   }
 
   /**
-   * A snippet can send the request to another rule that has the same login. That login is skipped if it would check the
-   * same request again: the same steps precede it, and none of them can edit the request by its path.
+   * A snippet can send the request to another rule that has the same login. That login reuses its verdict if it would
+   * check the same request again: the same steps precede it, and none of them can edit the request by its path.
    */
   #login(step: RuleControl, position: number, slot: ControlSlot): RequestStep {
     const run = this.#keepingUrl(step, slot);
@@ -96,9 +96,12 @@ export class StepInteractions {
     if (earlier.some(({ role, phase }) => phase === 'Early' || role === 'router')) return run;
     const editors = earlier.filter(({ role }) => role === 'guard' || role === 'authenticator');
     const pass = [...editors, step].map(({ key }) => key).join();
+    const again = this.#keepingUrl(step, {
+      run: (exchange) => slot.control?.readmit?.(exchange) ?? slot.run(exchange),
+    });
     return {
       run: (exchange) =>
-        slot.control?.readsPath === true || exchange.isFirstPass(pass) ? run.run(exchange) : CONTINUE,
+        (slot.control?.readsPath === true || exchange.isFirstPass(pass) ? run : again).run(exchange),
     };
   }
 
