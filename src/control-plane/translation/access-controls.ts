@@ -188,7 +188,9 @@ function selectControls(rule: HttpRule, sources: RuleSources): SelectedControls 
   // A control that is attached twice runs once, for its most trusted owner.
   const isFirst = ({ step: { key } }: PolicyStep, index: number) =>
     ofPolicies.findIndex(({ step }) => step.key === key) === index;
-  return { running: [...ofClass, ...inTurnOrder(ofPolicies.filter(isFirst))], skipped, controls };
+  const ordered = inTurnOrder(ofPolicies.filter(isFirst));
+  controls.push(...ordered.filter((one) => !controls.some(({ control }) => control === one.control)));
+  return { running: [...ofClass, ...ordered.map(({ step }) => step)], skipped, controls };
 }
 
 /** A redirect to another path can name a private link. In ingress-nginx, every redirect precedes authentication. */

@@ -69,6 +69,8 @@ export interface RuleControl {
   readonly isListed?: boolean;
   /** The rule lists this filter of a policy too, in front of an ExternalAuth. It runs only for the policy. */
   readonly isListedBeforeAuth?: boolean;
+  /** The policy that attaches a TricksterFilter. Set only if another policy of the same owner attaches one too. */
+  readonly policy?: string;
   /** The login of a redirect, which clients skip over plain HTTP. */
   readonly isHttpsOnly?: true;
   /** Its policy has chosen its position. Otherwise that is `Late`, provided that `orderConflicts` finds it safe. */
