@@ -7,13 +7,20 @@ import type { CachePolicy } from '../../shared/ir/cache-policy.js';
 import { type ExternalAuth, receivesAnySpelling } from '../../shared/ir/http-filter.js';
 import type { HttpRule } from '../../shared/ir/http.js';
 import { type OrderConflict, orderConflicts } from '../../shared/ir/order-conflicts.js';
-import { stepsOf } from '../../shared/ir/request-order.js';
-import type { HeaderEdit } from '../../shared/ir/snippet.js';
+import {
+  controlsOf,
+  isInSnippetPolicy,
+  isLessTrusted,
+  isPolicyRewrite,
+  type RuleControl,
+  stepsOf,
+} from '../../shared/ir/request-order.js';
 import { isRecord } from '../../shared/util/is-record.js';
 import { someField } from '../../shared/util/some-field.js';
 import type { ObjectRef } from '../apis/object-ref.js';
 import type { HeaderEditor } from '../graph/policies/route-cache-settings.js';
 import type { TricksterTrafficNode } from '../graph/policies/trickster-traffic/trickster-traffic-node.js';
+import { headerEditsOf, identityVariableOf } from './snippet-headers.js';
 
 /** A control of a rule, and the policy that attaches it unless the rule lists it. */
 export interface AttachedControl {
@@ -38,20 +45,31 @@ const TRUST_CHOICE = `"phase: Early" to run it before all steps of less trusted 
 /** The problems of a rule's TricksterFilters and traffic policies. */
 export function stepProblems(rule: HttpRule, attached: readonly AttachedControl[]): readonly OrderProblem[] {
   const services = rule.filters.filter((filter) => filter.type === 'external-auth');
+  const steps = controlsOf(stepsOf(rule));
   return [
-    ...orderConflicts(stepsOf(rule)).flatMap((conflict) => problemsOf(conflict, attached, services)),
+    ...orderConflicts(stepsOf(rule)).flatMap((conflict) =>
+      problemsOf(
+        conflict,
+        attached,
+        (name) => isShared(name, services) || isUsedByLateStep(name, steps, attached),
+      ),
+    ),
+    ...identityProblems(steps, attached),
     ...(services.length > 0 ? proxyPassProblems(attached) : []),
   ].map((problem) => ({ ...problem, rule: rule.index }));
 }
 
+/** Whether another step of the rule may read or set this header. */
+type HeaderTest = (name: string) => boolean;
+
 function problemsOf(
   { kind, step }: OrderConflict,
   attached: readonly AttachedControl[],
-  services: readonly ExternalAuth[],
+  isUsed: HeaderTest,
 ): readonly Problem[] {
-  const { control, policy } = attached.find((one) => one.control.key === step.key) ?? {};
-  if (control?.type === 'snippet-proxy-headers') return proxyHeaderProblems(attached, services);
-  if (!control || !isSignificant(control, services)) return [];
+  const { control, policy } = attachedAs(step, attached);
+  if (control?.type === 'snippet-proxy-headers') return proxyHeaderProblems(attached, isUsed);
+  if (!control || !isSignificant(control, isUsed)) return [];
   const title = control.type === 'rewriter' ? 'requestRewriter' : titleOf(control);
   if (!policy)
     return [
@@ -64,13 +82,17 @@ function problemsOf(
     : [toSet(policy, `${title} may run before or after the steps of less trusted owners`, TRUST_CHOICE)];
 }
 
+function attachedAs({ key }: RuleControl, attached: readonly AttachedControl[]): Partial<AttachedControl> {
+  return attached.find(({ control }) => control.key === key) ?? {};
+}
+
 const eitherSide = (edit: string): string => `${edit} may run before or after ExternalAuth`;
 
 /** Whether the position of a filter or rewrite can change a result. */
-function isSignificant(control: AccessControl, services: readonly ExternalAuth[]): boolean {
+function isSignificant(control: AccessControl, isUsed: HeaderTest): boolean {
   if (control.type === 'filter') return control.hooks.includes('onRequest');
   if (control.type !== 'rewriter') return control.type === 'rewrite-target';
-  return headersRewrittenBy(control)?.some((name) => isShared(name, services)) ?? true;
+  return headersRewrittenBy(control)?.some(isUsed) ?? true;
 }
 
 /** Whether one of the services receives or may set this header. */
@@ -83,18 +105,64 @@ function isShared(name: string, services: readonly ExternalAuth[]): boolean {
   );
 }
 
-/** One step applies `proxy_set_header` for all policies. It has no phase unless they agree. */
-function proxyHeaderProblems(
+/** An edit that follows ExternalAuth also follows the filters after it, and can override a `Late` rewrite. */
+function isUsedByLateStep(
+  name: string,
+  steps: readonly RuleControl[],
   attached: readonly AttachedControl[],
-  services: readonly ExternalAuth[],
+): boolean {
+  return steps.some((step) => {
+    const { control } = attachedAs(step, attached);
+    if (control?.type === 'filter') return step.phase !== 'Early' && control.hooks.includes('onRequest');
+    if (step.phase !== 'Late' || !isPolicyRewrite(step) || control?.type === 'rewrite-target') return false;
+    const names =
+      control?.type === 'rewriter'
+        ? headersRewrittenBy(control)
+        : proxyHeadersOf(attached).map((one) => one.name);
+    return names?.some((one) => isSameName(one, name)) ?? true;
+  });
+}
+
+/**
+ * A snippet waits only for the built-in logins that directly follow it. If another step comes in between, a ban of a
+ * user would no longer match, so a less trusted owner could turn it off.
+ */
+function identityProblems(
+  steps: readonly RuleControl[],
+  attached: readonly AttachedControl[],
 ): readonly Problem[] {
+  return steps.flatMap((snippet, position) => {
+    const { control, policy } = snippet.role === 'router' ? attachedAs(snippet, attached) : {};
+    if (!policy || control?.type !== 'snippets') return [];
+    return steps.flatMap((login, index) => {
+      const isAwaited =
+        index > position && login.isSelfContained === true && isLessTrusted(login, snippet.owner);
+      // A login in a snippet's policy follows all more trusted snippets, whatever else the rule has.
+      if (!isAwaited || isInSnippetPolicy(steps, index)) return [];
+      const check = attachedAs(login, attached).control;
+      const variable = check && identityVariableOf(policy.settings.nginx, check);
+      if (variable === undefined) return [];
+      return {
+        policy: policy.ref,
+        message: `the snippet of TricksterTrafficPolicy ${policy.id} reads $${variable} before the login of a less trusted owner has verified it. Attach the snippet and the login to the same target, or remove the header ACL, service, snippet or Early edit that runs between them`,
+      };
+    });
+  });
+}
+
+function proxyHeadersOf(attached: readonly AttachedControl[]) {
+  return snippetsWith(attached, setsProxyHeaders).flatMap(({ settings }) =>
+    headerEditsOf(settings.nginx, 'proxyHeaders'),
+  );
+}
+
+/** One step applies `proxy_set_header` for all policies. It has no phase unless they agree. */
+function proxyHeaderProblems(attached: readonly AttachedControl[], isUsed: HeaderTest): readonly Problem[] {
   // A variable may depend on the service's response.
-  const isSignificantEdit = ({ name, value }: HeaderEdit): boolean =>
-    isShared(name, services) || value.some((part) => typeof part !== 'string');
-  const isSignificantList: FieldTest = (field, value) =>
-    field === 'proxyHeaders' && Array.isArray(value) && value.some(isSignificantEdit);
-  const setters =
-    snippetsWith(attached, isSignificantList).length > 0 ? snippetsWith(attached, setsProxyHeaders) : [];
+  const isSignificantEdit = proxyHeadersOf(attached).some(
+    ({ name, value }) => isUsed(name) || value.some((part) => typeof part !== 'string'),
+  );
+  const setters = isSignificantEdit ? snippetsWith(attached, setsProxyHeaders) : [];
   const unset = setters.filter(({ settings }) => !settings.phase);
   const setting = unset.length > 0 ? CHOICE : 'the same phase as in the other policies that use it';
   return [

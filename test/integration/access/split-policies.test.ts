@@ -18,6 +18,19 @@ const OTHERS = {
   list: OFFICE,
 };
 
+const CLIENT_LOGIN = { authentication: { basic: { ...BASIC, userHeader: 'X-Client-Id' } } };
+const deny = (name: string, pattern: string) => ({ name, patterns: [pattern] });
+const BAN = { denyHeaders: [deny('X-Client-Id', 'bob'), deny('X-Bot', '.+')] };
+const BANS = {
+  'one-policy': [{ ...BAN, ...CLIENT_LOGIN }],
+  'older-list': [BAN, CLIENT_LOGIN],
+  'newer-list': [CLIENT_LOGIN, BAN],
+  'login-with-snippet': [BAN, { ...CLIENT_LOGIN, ...SNIPPET }],
+};
+const onSet = (name: string) => ({
+  targetRefs: [{ group: 'gateway.networking.k8s.io', kind: 'ListenerSet', name }],
+});
+
 describe('a login and another access control in two policies', function () {
   this.timeout(60_000);
   const fixture = new AccessFixture();
@@ -49,6 +62,25 @@ describe('a login and another access control in two policies', function () {
       ...OTHERS['snippet-limit'],
     });
     fixture.traffic('above', LOGIN);
+    for (const [name, policies] of Object.entries(BANS)) {
+      fixture.route(name);
+      for (const policy of policies) fixture.traffic(name, policy);
+    }
+    for (const [name, other] of Object.entries({
+      hidden: {},
+      'hidden-by-list': { denyHeaders: [deny('X-A', 'a')] },
+    })) {
+      fixture.listenerSet(name);
+      fixture.traffic(name, { ...onSet(name), ...SNIPPET, denyHeaders: [deny('X-User', 'evil')] });
+      fixture.traffic(name, { ...LOGIN, ...other });
+    }
+    fixture.listenerSet('unseen');
+    fixture.traffic('unseen', {
+      ...onSet('unseen'),
+      nginx: { locationSnippet: 'if ($http_x_user = bob) { return 403; }' },
+    });
+    fixture.traffic('unseen', { denyHeaders: [deny('X-Bot', '.+')] });
+    fixture.traffic('unseen', LOGIN);
     await fixture.start(1);
   });
 
@@ -61,6 +93,24 @@ describe('a login and another access control in two policies', function () {
   it('a snippet sees the verified user, although an earlier snippet of its namespace preceded the login', async () => {
     const forged = { ...passwordOf('bob'), 'x-user': 'ann' };
     expect(await statusesOf('banned', passwordOf('ann'), forged)).to.deep.equal([200, 403]);
+  });
+
+  for (const name of Object.keys(BANS))
+    it(`a header list bans a verified user, and its other entries precede the login: ${name}`, async () => {
+      const forged = { ...passwordOf('bob'), 'x-client-id': 'ann' };
+      expect(await statusesOf(name, passwordOf('ann'), forged, { 'x-bot': '1' })).to.deep.equal([
+        200, 403, 403,
+      ]);
+    });
+
+  for (const name of ['hidden', 'hidden-by-list'])
+    it(`a route's login cannot hide a header from the list of a ListenerSet's policy with a snippet: ${name}`, async () => {
+      const ann = passwordOf('ann');
+      expect(await statusesOf(name, ann, { ...ann, 'x-user': 'evil' })).to.deep.equal([200, 403]);
+    });
+
+  it("a rule fails closed if a route's header list keeps a ListenerSet's snippet from seeing the user", async () => {
+    expect(await statusesOf('unseen', passwordOf('bob'))).to.deep.equal([500]);
   });
 
   for (const order of ['first', 'last'])

@@ -93,7 +93,7 @@ describe('steps that see other data than expected', () => {
       '$http_x_user is not a verified user',
       route(''),
       policy(snippet('if ($http_x_user = bob) { return 403; }'), ON_GATEWAY),
-      second(`${DENY_BOTS}, ${PASSWORD}`),
+      second(`${snippet('set $a 1;')}, ${PASSWORD}`),
     ],
     [
       'a token for the service',
@@ -216,6 +216,33 @@ describe('steps that see other data than expected', () => {
   for (const [name, edit, ...objects] of [
     ['a filter without a phase', SET_PHASE, route(AUTH), policy(FILTERS)],
     ['a rewriter of a header that the service returns', SET_PHASE, route(AUTH), policy(REWRITER)],
+    [
+      "a Gateway's rewriter of any header behind a route's Late filter",
+      SET_PHASE,
+      route(AUTH),
+      policy(SET_TAG, ON_GATEWAY),
+      second(`phase: Late, ${FILTERS}`),
+    ],
+    [
+      "a Gateway's proxy_set_header of any header behind an ExtensionRef",
+      SET_PHASE,
+      route(`${AUTH}, ${SCRIPT}`),
+      policy(snippet('proxy_set_header X-Tag "";'), ON_GATEWAY),
+    ],
+    [
+      "a rewriter that would override a Gateway's Late one",
+      SET_PHASE,
+      route(AUTH),
+      policy(SET_TAG),
+      second(`phase: Late, ${SET_TAG}`, ON_GATEWAY),
+    ],
+    [
+      "a Gateway's snippet that cannot see the user of a route's login",
+      'Attach the snippet and the login to the same target',
+      route(''),
+      policy(snippet('if ($http_x_user = bob) { return 403; }'), ON_GATEWAY),
+      second(`${DENY_BOTS}, ${PASSWORD}`),
+    ],
     ['a rewriter of the path', SET_PHASE, route(AUTH), policy('requestRewriter: [[path, set, /a]]')],
     ['a rewriter of any header of a gRPC service', SET_PHASE, route(GRPC), policy(SET_TAG)],
     [
@@ -295,6 +322,7 @@ describe('steps that see other data than expected', () => {
   it('validate accepts the unambiguous forms', () => {
     for (const objects of [
       [route(AUTH), policy(SET_TAG)],
+      [route(AUTH), policy(SET_TAG), second(`phase: Early, ${FILTERS}`)],
       [route(`${AUTH}, ${SCRIPT}, ${TAG}, ${MIRROR}`)],
       ...['Early', 'Late'].map((phase) => [
         route(AUTH),
