@@ -8,7 +8,6 @@ import {
   controlsOf,
   isAdditionalRun,
   isControl,
-  lateRewrites,
   isPolicyRewrite,
   isTricksterFilter,
   restricts,
@@ -65,32 +64,25 @@ export function mergeGuards(
   });
   const merged = { ...rule, steps, filters, trustLevels, accessControls: [...keys] };
   const isAmbiguous =
-    postponesRewrite(steps, others) ||
-    addsEarlyEdit(merged, rule, others) ||
-    addsConflict(steps, [rule, ...others], editedBy);
+    addsEarlyEdit(merged, rule, others) || addsConflict(merged, [rule, ...others], editedBy);
   return isAmbiguous ? undefined : merged;
 }
 
-/** Whether a step has no safe position among the merged `steps`. Translation has checked the conflicts within each rule. */
-function addsConflict(
-  steps: readonly RuleStep[],
-  rules: readonly HttpRule[],
-  editedBy: EditedHeaders,
-): boolean {
-  const harmless = new Set(
-    rules.flatMap((rule) => orderConflicts(stepsOf(rule))).map(({ step }) => step.key),
-  );
-  return orderConflicts(steps).some(
-    ({ step }) => !harmless.has(step.key) && editedBy(step.key)?.length !== 0,
-  );
-}
-
-/** Whether a TricksterFilter among `steps` moves a rewrite behind an ExternalAuth that it precedes in its own rule. */
-function postponesRewrite(steps: readonly RuleStep[], others: readonly HttpRule[]): boolean {
-  const late = new Set(lateRewrites(steps).flatMap((step) => (restricts(step) ? [] : step.key)));
-  return others.flatMap(pathsOf).some((path) => {
-    const auth = path.findLastIndex(({ type }) => type === 'external-auth');
-    return path.slice(0, Math.max(auth, 0)).some((step) => step.type === 'control' && late.has(step.key));
+/** Whether a step has no safe position in the `merged` rule. Translation has checked the conflicts within each rule. */
+function addsConflict(merged: HttpRule, rules: readonly HttpRule[], editedBy: EditedHeaders): boolean {
+  return orderConflicts(stepsOf(merged)).some(({ step }) => {
+    const headers = editedBy(step.key);
+    if (headers?.length === 0) return false;
+    const checked = rules.filter((rule) =>
+      orderConflicts(stepsOf(rule)).some((one) => one.step.key === step.key),
+    );
+    if (checked.length === 0) return true;
+    // A rewrite is harmless only for the services that translation has compared it with.
+    const isUnchecked = (filter: HttpFilter): boolean =>
+      filter.type === 'external-auth' &&
+      !checked.some(({ filters }) => filters.includes(filter)) &&
+      (headers?.some((name) => mayRead(filter, name)) ?? true);
+    return isPolicyRewrite(step) && !restricts(step) && merged.filters.some(isUnchecked);
   });
 }
 

@@ -119,12 +119,6 @@ export function orderFilters<F extends Pick<RuleStep, 'type'>>(listed: readonly 
   return listed.toSorted((a, b) => rankOf(a) - rankOf(b));
 }
 
-/** The rewrites of policies without a phase that run after the rule's ExternalAuth. */
-export function lateRewrites(steps: readonly RuleStep[]): readonly RuleControl[] {
-  const auth = steps.findIndex(isExternalAuth);
-  return auth < 0 ? [] : controlsOf(steps.slice(auth)).filter((one) => isPolicyRewrite(one) && !one.phase);
-}
-
 /** The order for the response. TricksterFilters come early, so that they cannot read the tokens that authenticators add. */
 export function orderResponseSteps(steps: readonly RuleStep[]): readonly RuleStep[] {
   const controls = controlsOf(steps);
