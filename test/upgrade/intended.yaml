@@ -10,28 +10,25 @@
   validate: 'ImplicitStepOrder.*may run before or after'
   corrects: An edit without a phase is Late, so a rule fails closed where that could be unsafe.
 
-# The next three only refuse more, and `validate` does not report them.
 - site: ^order
-  change: '^status: (401|403|429) -> (403|429)$'
-  corrects: Lists and limits run before the logins of other policies, and in one order.
+  change: '^status: \d+ -> 500$'
+  validate: 'ImplicitStepOrder.*before the login of a less trusted owner'
+  corrects: A rule fails closed if a more trusted snippet reads an identity before its login.
 
-- site: ^order .*limit\b.* (password|service)@|^order .*(password|service)@.*limit\b
-  change: '^status: 200 -> 429$'
-  corrects: A limit also counts the requests that the login of another policy rejects.
-
-- site: ^order .*snippet-page\S*@(Gateway|ListenerSet)
-  change: '^status: 200 -> (401|403|429)$'
-  corrects: A snippet waits for the built-in checks of less trusted owners, whichever of their policies is newer.
+- site: ^order
+  change: '^status: (200|401|403|429) -> (401|403|429)$'
+  validate: the requests that it refuses get its status
+  corrects: Lists and limits precede the logins of other policies, and a snippet waits for less trusted built-in checks.
 
 - site: ^order .*snippet-bob
   change: '^status: 200 -> 403$'
-  validate: because its policy is newer
+  validate: is the verified user
   corrects: A snippet did not see the verified user if another snippet of its namespace preceded the login.
 
 - site: ^order .*deny-bob
   change: '^status: 200 -> 403$'
   validate: checks the verified value
-  corrects: A header list that names an identity header follows its login.
+  corrects: A header list checks an identity header after its login too.
 
 - site: ^order
   change: '^(proxy-status|status: 40[13] -> 40[13])'
@@ -40,17 +37,17 @@
 
 - site: ^order .*snippet-\S+@(Gateway|ListenerSet)|^order .*proxy-\S+@(Gateway|ListenerSet)
   change: ''
-  validate: is not a verified user|its own responses need no such check
+  validate: 'warning: .*(is not a verified user|its own responses need no such check)'
   corrects: A snippet waits only for the built-in checks that directly follow its turn.
 
 - site: ^order class-rule
   change: ''
-  validate: runs request rule \S+ before
+  validate: 'warning: .*runs request rule \S+ before'
   corrects: The class's edits precede the rule's modifiers, ExternalAuth and every Late rewrite.
 
 - site: ''
   change: '^(backend|status: (200|403) -> (200|403)$)'
-  validate: so it has the last word|if the filter relies on that edit|which can override it|Both are Late
+  validate: 'warning: .*(so it has the last word|if the filter relies on that edit|can override|can reverse that order)'
   corrects: Late rewrites follow the last step that can refuse.
 
 - site: ^steps limit-by-user backend-login$
@@ -58,8 +55,3 @@
   change: '^status: 200 -> 500$'
   validate: IdentityNotAvailable
   corrects: An escaped path fails like the plain one if a limit counts by the identity from a backendRef's ExternalAuth.
-
-- site: rewriter-tag.* login .*(listed-|read-user)
-  change: '^status: 500 -> '
-  validate: if the filter relies on that edit
-  corrects: A rewrite of headers that ExternalAuth does not use needs no phase beside an ExtensionRef.

@@ -15,6 +15,8 @@ const SCRIPTS: Table<string> = {
   tenant:
     "headers.set('x-tenant', [headers.get('x-tenant'), headers.get('x-user'), headers.get('x-name')].join());",
   strip: "url.pathname = url.pathname.replace('/v2/', '/');",
+  // ExternalAuth neither receives nor returns this header.
+  role: `if (headers.get('x-tag') === 'forged') ${DENY}`,
   page: "if (url.pathname === '/page') return new Response('page');",
 };
 const login = { backendRef: { name: 'login', port: 80 } };
@@ -45,6 +47,8 @@ const EDITS: Table<object> = {
   'rewriter-strip': rewriter('path', 'replace', '/v2/', '/'),
   'rewriter-tenant': rewriter('header', 'set', 'X-Tenant', 'shop'),
   'rewriter-tag': rewriter('header', 'set', 'X-Tag', '1'),
+  'rewriter-untag': rewriter('header', 'delete', 'X-Tag'),
+  'proxy-tag': snippet('proxy_set_header X-Tag "";'),
   'proxy-tenant': snippet('proxy_set_header X-Tenant proxied;'),
 };
 const LISTED: Table<object> = {
@@ -81,6 +85,7 @@ const REQUESTS: readonly (readonly [name: string, path: string, headers: Table<s
   ['banned user', '/a', BOB],
   ['forged user', '/a', { ...BOB, 'x-name': 'ann', 'x-user': 'root' }],
   ['closed tenant', '/a', { ...ANN, 'x-tenant': 'closed' }],
+  ['forged tag', '/a', { ...ANN, 'x-tag': 'forged' }],
   ['bot', '/a', { 'x-bot': '1' }],
   ['denied address', '/page', { 'x-forwarded-for': '192.0.2.1' }],
   ...[1, 2, 3, 4].map((n) => [`guess ${n}`, '/a', GUESS] as const),
@@ -107,7 +112,35 @@ function policiesOf(dice: Dice, names: readonly string[]): readonly Policy[] {
   }, []);
 }
 
-function siteOf(dice: Dice, index: number, family: string): Site {
+interface Steps {
+  readonly policies: readonly Policy[];
+  readonly listed: readonly string[];
+}
+
+const on = (owner: string, ...names: string[]): Policy => ({ owner, phase: undefined, names });
+
+/** Combinations that the dice rarely produce. They are the first sites. */
+const RARE: readonly Steps[] = [
+  ...['rewriter-untag', 'proxy-tag'].map((name) => ({
+    policies: [on('Gateway', name), { ...on('HTTPRoute', 'filter-role'), phase: 'Late' }],
+    listed: ['login'],
+  })),
+  ...['snippet-bob', 'snippet-page'].map((name) => ({
+    policies: [on('Gateway', name), on('HTTPRoute', 'deny-bot'), on('HTTPRoute', 'password')],
+    listed: [],
+  })),
+  {
+    policies: [
+      on('Gateway', 'snippet-response'),
+      on('HTTPRoute', 'password', 'deny-bot'),
+      on('HTTPRoute', 'snippet-bob'),
+    ],
+    listed: [],
+  },
+  { policies: [on('HTTPRoute', 'snippet-bob'), on('HTTPRoute', 'snippet-response', 'password')], listed: [] },
+];
+
+function stepsOf(dice: Dice): Steps {
   const all = Object.keys({ ...CONTROLS, ...EDITS, ...LISTED });
   const names = new Set<string>();
   for (const size = 3 + dice.roll(3); names.size < size;)
@@ -117,6 +150,10 @@ function siteOf(dice: Dice, index: number, family: string): Site {
     dice,
     [...names].filter((name) => !(name in LISTED)),
   );
+  return { policies, listed };
+}
+
+function siteOf({ policies, listed }: Steps, index: number, family: string): Site {
   const id = `o${index}`;
   const listeners = (hostname: string) => [{ name: 'http', port: PORT, protocol: 'HTTP', hostname }];
   const rule = { filters: listed.map((name) => LISTED[name]), backendRefs: [{ name: 'app', port: 80 }] };
@@ -193,9 +230,11 @@ export function orderScenarios(seed: number, count: number): readonly Scenario[]
   const dice = new Dice(seed);
   return Array.from({ length: Math.ceil(count / SITES_PER_SCENARIO) }, (_, batch) => {
     const hasRule = batch % 3 === 2;
-    const sites = Array.from({ length: SITES_PER_SCENARIO }, (_site, index) =>
-      siteOf(dice, batch * SITES_PER_SCENARIO + index, hasRule ? 'order class-rule' : 'order'),
-    );
+    const sites = Array.from({ length: SITES_PER_SCENARIO }, (_site, position) => {
+      const index = batch * SITES_PER_SCENARIO + position;
+      const generated = stepsOf(dice);
+      return siteOf(RARE[index] ?? generated, index, hasRule ? 'order class-rule' : 'order');
+    });
     return { configuration: hasRule ? WITH_CLASS_RULE : PLAIN, common: COMMON, sites };
   });
 }

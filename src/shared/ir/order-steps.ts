@@ -118,7 +118,8 @@ function turnOfClassRules(controls: readonly RuleControl[]): number | undefined 
 function withLoginSteps(steps: readonly RuleStep[], skipsAuthenticator: boolean): readonly RuleStep[] {
   const isLogin = (step: RuleStep): boolean => isControl(step) && authenticates(step);
   const hasLogin = steps.some(isLogin);
-  const endFor = (owner: TrustLevel): number =>
+  // A limit by identity follows the last login, and the snippets of its own and of more trusted owners.
+  const lastStepBeforeLimitOf = (owner: TrustLevel): number =>
     steps.findLastIndex(
       (step) => isLogin(step) || (isControl(step) && step.role === 'router' && !isLessTrusted(step, owner)),
     );
@@ -128,7 +129,7 @@ function withLoginSteps(steps: readonly RuleStep[], skipsAuthenticator: boolean)
   const all = steps.flatMap((step, index): readonly RuleStep[] => [
     isControl(step) && limits.includes(step) ? { ...step, counts: 'anonymous' } : step,
     ...limits
-      .filter(({ owner }) => isExternalAuth(step) || (hasLogin && index === endFor(owner)))
+      .filter(({ owner }) => isExternalAuth(step) || (hasLogin && index === lastStepBeforeLimitOf(owner)))
       .map((limit): RuleStep => ({ ...limit, counts: 'identified' })),
   ]);
   if (!hasLogin && !skipsAuthenticator) return all;

@@ -1,10 +1,14 @@
 /**
  * Finds the pairs of steps whose order matters, but is not written in the manifests. The order follows from owners,
- * phases and kinds, so `validate` states it.
+ * phases and kinds, so `validate` states it. An order that can admit a request or reveal a value is a warning.
  */
-import { identityHeadersOfLogin } from '../../controls/authentication/definition.js';
+import { GATEWAY_NAMESPACE, isImplied } from '../../control-plane/apis/ingress/implied-names.js';
+import { headerEditsOf, identityVariableOf } from '../../control-plane/translation/snippet-headers.js';
+import { identityHeadersOfLogin, lastMethodOf } from '../../controls/authentication/definition.js';
 import { titleOf } from '../../controls/definitions.js';
 import { headersRewrittenBy } from '../../controls/request-rewriter/config.js';
+import { compilePatternSet } from '../../engine/pipeline/routing/pattern.js';
+import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import { isSameName } from '../../shared/formats/http/header-names.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
 import { FILTER_TITLES, type HttpFilter, modifiedHeaders } from '../../shared/ir/http-filter.js';
@@ -14,6 +18,7 @@ import {
   controlsOf,
   isControl,
   isExternalAuth,
+  isInSnippetPolicy,
   isLessTrusted,
   isPolicyMirror,
   isPolicyRewrite,
@@ -23,7 +28,6 @@ import {
   type RuleControl,
   stepsOf,
 } from '../../shared/ir/request-order.js';
-import type { BlockSettings } from '../../shared/ir/snippet.js';
 import { someField } from '../../shared/util/some-field.js';
 
 export type ControlOf = (key: string) => AccessControl | undefined;
@@ -32,64 +36,92 @@ export type Finding = readonly [severity: 'warning' | 'note', message: string];
 interface Step extends RuleControl {
   readonly control: AccessControl;
   readonly title: string;
+  /** See `isInSnippetPolicy`. */
+  readonly hasSnippetBefore: boolean;
   /** The headers that it rewrites. Undefined if it can change more than headers. */
   readonly headers: readonly string[] | undefined;
 }
 
 export function orderNotes(rule: HttpRule, controlOf: ControlOf): readonly Finding[] {
   const all = stepsOf(rule);
-  const controls = controlsOf(all).flatMap((step) => {
-    const control = controlOf(step.key);
-    return control ? [{ step, control: withServerBlocks(control, controlOf) }] : [];
-  });
-  const proxyHeaders = controls.flatMap(({ control }) =>
-    control.type === 'snippets' ? proxyHeadersOf(control) : [],
+  const steps = describedSteps(controlsOf(all), controlOf);
+  const onRequest = steps.filter(
+    ({ control }) => control.type !== 'filter' || control.hooks.includes('onRequest'),
   );
-  const steps = controls.flatMap(({ step, control }): Step | [] => {
-    if (control.type === 'filter' && !control.hooks.includes('onRequest')) return [];
-    if (control.type === 'snippet-proxy-headers')
-      return proxyHeaders.length > 0
-        ? { ...step, control, title: 'proxy_set_header', headers: proxyHeaders }
-        : [];
-    if (control.type === 'snippet-backend') return [];
-    const headers = control.type === 'rewriter' ? headersRewrittenBy(control) : undefined;
-    return { ...step, control, title: nameOf(control), headers };
-  });
-  const hasService = all.some(isExternalAuth);
-  return steps.flatMap((step, index) => {
-    const earlier = steps.slice(0, index);
-    const modifiers = all
+  const modifiersBefore = ({ key }: Step): readonly HttpFilter[] =>
+    all
       .slice(
         0,
-        all.findIndex((one) => isControl(one) && one.key === step.key),
+        all.findIndex((one) => isControl(one) && one.key === key),
       )
       .flatMap((one) => ('index' in one && isRequestModifier(one) ? (rule.filters[one.index] ?? []) : []));
-    return [
-      ...modifiers.flatMap((modifier) => afterModifier(modifier, step)),
-      ...earlier.flatMap((first) => [
-        ...beforeFilter(first, step),
-        ...afterFilter(first, step, hasService),
-        ...amongRewrites(first, step),
-        ...withinTurn(first, step),
-        ...beforeLessTrusted(first, step, earlier),
-      ]),
-    ];
+  const stricter = [
+    ...pairsOf(onRequest).flatMap(([first, second]) => amongChecks(first, second)),
+    ...(all.some(isExternalAuth) ? limitsByUser(steps) : []),
+  ];
+  return [
+    ...onRequest.flatMap((step) =>
+      modifiersBefore(step).flatMap((modifier) => afterModifier(modifier, step)),
+    ),
+    ...pairsOf(onRequest).flatMap(([first, second]) => [
+      ...beforeFilter(first, second),
+      ...afterFilter(first, second),
+      ...amongRewrites(first, second),
+      ...withinTurn(first, second),
+      ...beforeLessTrusted(first, second, steps),
+      ...betweenSnippets(first, second, steps),
+    ]),
+    ...pairsOf(steps.filter(isTricksterFilter)).flatMap(([first, second]) => amongFilters(first, second)),
+    // These orders only refuse more requests, or with another status. One note is enough to have the rule checked.
+    ...stricter.slice(0, 1),
+  ];
+}
+
+function describedSteps(steps: readonly RuleControl[], controlOf: ControlOf): readonly Step[] {
+  const controls = steps.flatMap((step, index) => {
+    const control = controlOf(step.key);
+    const hasSnippetBefore = isInSnippetPolicy(steps, index);
+    return control ? [{ ...step, hasSnippetBefore, control: withServerBlocks(control, controlOf) }] : [];
+  });
+  const proxyHeaders = controls.flatMap(({ control }) =>
+    control.type === 'snippets' ? headerEditsOf(control, 'proxyHeaders').map(({ name }) => name) : [],
+  );
+  return controls.flatMap((step): Step | [] => {
+    const { control } = step;
+    if (control.type === 'snippet-proxy-headers')
+      return proxyHeaders.length > 0 ? { ...step, title: 'proxy_set_header', headers: proxyHeaders } : [];
+    // No user has written these.
+    if (control.type === 'snippet-backend' || (control.type === 'rewriter' && isOfIngressClass(control)))
+      return [];
+    const headers = control.type === 'rewriter' ? headersRewrittenBy(control) : undefined;
+    return { ...step, title: nameOf(control), headers };
   });
 }
+
+function pairsOf(steps: readonly Step[]): readonly (readonly [Step, Step])[] {
+  return steps.flatMap((second, index) => steps.slice(0, index).map((first) => [first, second] as const));
+}
+
+type Keyed = Pick<AccessControl, 'key'>;
 
 /** A filter's title has its name. The key of another control ends with its policy, or its entry in the configuration. */
 function nameOf(control: AccessControl): string {
-  return control.type === 'filter' ? titleOf(control) : `${titleOf(control)} ${policyOf(control)}`;
+  if (control.type === 'filter') return titleOf(control);
+  if (!isOfIngress(control)) return `${titleOf(control)} ${policyOf(control)}`;
+  const owner = isOfIngressClass(control) ? 'the IngressClass' : 'the Ingress';
+  return control.type === 'snippets' ? `the settings of ${owner}` : `the ${titleOf(control)} of ${owner}`;
 }
 
-function policyOf({ key }: Pick<AccessControl, 'key'>): string {
+function policyOf({ key }: Keyed): string {
   return key.split('/').slice(1, 3).join('/');
 }
 
-function proxyHeadersOf(part: unknown): readonly string[] {
-  if (typeof part !== 'object' || part === null) return [];
-  const { proxyHeaders = [] }: BlockSettings = part;
-  return [...proxyHeaders.map(({ name }) => name), ...Object.values(part).flatMap(proxyHeadersOf)];
+function isOfIngress(control: Keyed): boolean {
+  return isImplied(parseNamespacedName(policyOf(control)));
+}
+
+function isOfIngressClass(control: Keyed): boolean {
+  return policyOf(control).startsWith(`${GATEWAY_NAMESPACE}/`);
 }
 
 function overlap(a: readonly string[] | undefined, b: readonly string[] | undefined): boolean {
@@ -98,11 +130,21 @@ function overlap(a: readonly string[] | undefined, b: readonly string[] | undefi
 
 const orderOf = (first: Step, second: Step): string => `runs ${first.title} before ${second.title}`;
 const note = (message: string): readonly Finding[] => [['note', message]];
+const warning = (message: string): readonly Finding[] => [['warning', message]];
+
+/** Two steps of one kind, owner and phase. Annotations cannot be merged with a policy, so there is no edit to name. */
+function byAge(first: Step, second: Step, edit: string): readonly Finding[] {
+  return isOfIngress(first) || isOfIngress(second)
+    ? note(`${orderOf(first, second)}, which sees its edits`)
+    : warning(
+        `${orderOf(first, second)}. Recreating or renaming one of their policies can reverse that order. ${edit}`,
+      );
+}
 
 function afterModifier(modifier: HttpFilter, step: Step): readonly Finding[] {
   const headers = modifier.type === 'request-headers' ? modifiedHeaders(modifier) : undefined;
   if (!isPolicyRewrite(step) || !overlap(headers, step.headers)) return [];
-  return note(
+  return warning(
     `runs ${step.title} after ${FILTER_TITLES[modifier.type]} and the filters that can refuse, so it has the last word. This can open access if such a filter relies on its edit. To run it first, set "phase: Early"`,
   );
 }
@@ -114,100 +156,189 @@ function beforeFilter(first: Step, filter: Step): readonly Finding[] {
     return note(
       `${order}, so the mirror gets no header that the filter sets. To mirror those, use "phase: Early"`,
     );
-  if (filter.isListed === true)
-    return first.owner === 'operator' && isPolicyRewrite(first)
-      ? note(`${order}, which sees its edits. This can open access if the filter checks the client's request`)
-      : [];
-  return isTricksterFilter(first) && first.phase === 'Late'
-    ? note(
-        `${order}, which sees its edits. Both are Late. This can open access if their order matters: make one Early in that case`,
+  return filter.isListed === true && first.owner === 'operator' && isPolicyRewrite(first)
+    ? warning(
+        `${order}, which sees its edits. This can open access if the filter checks the client's request. Attach the filter with a policy instead`,
       )
     : [];
 }
 
-/** @param hasService the rule has ExternalAuth. */
-function afterFilter(filter: Step, rewrite: Step, hasService: boolean): readonly Finding[] {
-  if (!isTricksterFilter(filter) || !isPolicyRewrite(rewrite)) return [];
-  const waits =
-    filter.isListed === true ? rewrite.phase === 'Late' || hasService : waitsForLessTrusted(filter, rewrite);
-  return waits
-    ? note(
-        `${orderOf(filter, rewrite)}. This can open access if the filter relies on that edit: set "phase: Early" in that case`,
+/** Each hook of two TricksterFilters runs in the same order, so the second has the last word on the response too. */
+function amongFilters(first: Step, second: Step): readonly Finding[] {
+  if (first.control.type !== 'filter' || second.control.type !== 'filter' || second.isListed === true)
+    return [];
+  const { hooks } = second.control;
+  const shared = first.control.hooks.filter((hook) => hooks.includes(hook));
+  if (shared.length === 0 || first.isListed === true) return [];
+  if (first.owner === second.owner && (first.phase ?? 'Late') === (second.phase ?? 'Late'))
+    return first.policy === second.policy
+      ? []
+      : byAge(first, second, 'List both filters in one policy, or give the policies different phases');
+  // A policy without a phase does not show that it follows a Late filter, or the Early one of a less trusted owner.
+  const isImplicit = !second.phase && (first.phase === 'Late' || isLessTrusted(first, second.owner));
+  return isImplicit
+    ? warning(
+        `${orderOf(first, second)} in ${shared.join(' and ')}, so the second sees and can override the edits of the first. This can open access. Set phase in the policy of the second`,
+      )
+    : [];
+}
+
+function afterFilter(filter: Step, rewrite: Step): readonly Finding[] {
+  if (!isTricksterFilter(filter) || !isPolicyRewrite(rewrite) || rewrite.phase !== 'Late') return [];
+  return filter.isListed === true || isLateAndLessTrusted(filter, rewrite)
+    ? warning(
+        `${orderOf(filter, rewrite)}. This can open access if the filter relies on that edit, or must not read what it deletes. Set "phase: Early" in the policy of the rewrite`,
       )
     : [];
 }
 
 function amongRewrites(first: Step, second: Step): readonly Finding[] {
   if (!isPolicyRewrite(first) || !isPolicyRewrite(second) || policyOf(first) === policyOf(second)) return [];
-  const isAlike =
-    first.owner === second.owner && first.stage === second.stage && first.phase === second.phase;
+  // `proxy_set_header` cannot override the other edits of a rewriter.
+  const headersOf = ({ control, headers }: Step) =>
+    control.type === 'rewriter' && (first.stage === 'forward' || second.stage === 'forward')
+      ? headersRewrittenBy({ instructions: control.instructions.filter(([what]) => what === 'header') })
+      : headers;
+  if (!overlap(headersOf(first), headersOf(second))) return [];
+  const isAlike = first.owner === second.owner && first.stage === second.stage;
+  if (isAlike && first.phase === second.phase && first.owner !== 'operator')
+    return byAge(first, second, 'Put both rewrites in one policy, or give the policies different phases');
   const isImplicit =
-    isAlike || (!first.phase && second.phase === 'Late') || waitsForLessTrusted(first, second);
-  return isImplicit && overlap(first.headers, second.headers)
-    ? note(
-        `${orderOf(first, second)}, which can override it. To choose their order, put both in one policy, or make one Early`,
-      )
-    : [];
+    second.phase === 'Late'
+      ? !first.phase || isLateAndLessTrusted(first, second)
+      : !second.phase && first.phase === 'Late';
+  if (!isImplicit) return [];
+  const edit =
+    first.owner === 'operator' || isOfIngress(first)
+      ? 'To run the second one first, set "phase: Early" in its policy'
+      : 'Set "phase: Early" in the policy of the one that must run first';
+  return warning(`${orderOf(first, second)}, which can override it. ${edit}`);
 }
 
-/** `Late` edits run by their kind first, and only then by their owner. */
-function waitsForLessTrusted(first: Step, second: Step): boolean {
-  return first.phase === 'Late' && second.phase === 'Late' && isLessTrusted(first, second.owner);
+/** `Late` edits are sorted by kind, and only then by owner. A route's filter thus precedes a Gateway's rewriter. */
+function isLateAndLessTrusted(step: Step, than: Step): boolean {
+  return step.phase === 'Late' && isLessTrusted(step, than.owner);
 }
 
 function withinTurn(first: Step, second: Step): readonly Finding[] {
   if (first.owner !== second.owner || first.stage !== 'access' || second.stage !== 'access') return [];
-  const order = orderOf(first, second);
-  if (first.control.type === 'authentication' && second.control.type === 'authentication')
-    return note(
-      `${order}. A client must pass both in this order, and the second can replace the first's headers`,
-    );
-  if (second.control.type === 'snippets' && first.control.type === 'snippets')
-    return note(`${order}, because its policy is newer. To choose their order, put both in one policy`);
-  if (second.control.type === 'snippets' && policyOf(first) === policyOf(second))
-    return note(`${order}, so that it precedes a login. It does not see the snippet's edits`);
-  const denied = [first, second].flatMap(({ control }) =>
-    control.type === 'header-acl' ? control.deny : [],
-  );
-  const identity = [first, second].flatMap(({ control }) => identityHeadersOfLogin(control));
-  const name = identity.find((one) => denied.some((entry) => isSameName(entry.name, one)));
-  if (name === undefined) return [];
-  return first.control.type === 'header-acl'
-    ? note(`${order}, so it does not check the verified value of ${name}. This can open access`)
-    : note(`${order}, so it checks the verified value of ${name}, and not the client's`);
+  if (second.control.type === 'snippets') return beforeSnippet(first, second);
+  if (first.control.type !== 'authentication') return [];
+  if (second.control.type === 'authentication') return amongLogins(first, second);
+  if (second.control.type !== 'header-acl') return [];
+  const identity = identityHeadersOfLogin(first.control);
+  return second.control.deny.flatMap(({ name, patterns }) => {
+    if (!overlap([name], identity)) return [];
+    const order = `${orderOf(first, second)}, so it checks the verified value of ${name}`;
+    const denied = compilePatternSet(patterns);
+    return ANY_USERS.every((user) => denied.matching(user).length > 0)
+      ? warning(
+          `${order}, and refuses every user. Remove that entry: the login already replaces a forged ${name}`,
+        )
+      : note(order);
+  });
 }
 
-/** @param earlier the steps before `check`. */
-function beforeLessTrusted(snippet: Step, check: Step, earlier: readonly Step[]): readonly Finding[] {
-  const isBuiltIn = check.isSelfContained === true && restricts(check) && check.control.type !== 'waf';
-  if (snippet.control.type !== 'snippets' || !isBuiltIn || !isLessTrusted(check, snippet.owner)) return [];
-  const order = orderOf(snippet, check);
-  const ofPolicy = earlier.filter((one) => one.stage === 'access' && policyOf(one) === policyOf(snippet));
-  const variables = [
-    ...(check.control.type === 'authentication' ? ['remote_user'] : []),
-    ...identityHeadersOfLogin(check.control).map((name) => `http_${name.toLowerCase().replaceAll('-', '_')}`),
-  ];
-  // The directives for the backend and for the response run after the login.
-  const beforeLogin = (field: string, value: unknown, variable: string): boolean =>
-    /^(statements|inputHeaders|maps)$/.test(field) &&
-    someField(value, (inner, name) => inner === 'variable' && name === variable);
-  const read = variables.find((one) =>
-    someField(snippet.control, (field, value) => beforeLogin(field, value, one)),
-  );
-  if (read !== undefined)
-    return [
-      [
-        'warning',
-        `${order}, so $${read} is not a verified user. This can open access. Move the snippet to a policy of the login's target`,
-      ],
-    ];
-  const readsRequest = ({ role, control }: Step): boolean =>
-    role === 'authenticator' || control.type === 'header-acl';
-  const acts = (field: string, value: unknown): boolean =>
-    field === 'inputHeaders' || (field === 'type' && (value === 'return' || value === 'rewrite'));
-  return someField(snippet.control, acts) || ofPolicy.some(readsRequest)
-    ? note(
-        `${order}. This can open access: its own responses need no such check, and its policy does not see that login's user`,
+/** Patterns that match both of these names are not meant to ban a user. */
+const ANY_USERS = ['someone', 'else'];
+
+function beforeSnippet(first: Step, snippet: Step): readonly Finding[] {
+  const { control } = first;
+  if (control.type === 'snippets') return byAge(first, snippet, 'Put both snippets in one policy');
+  if (control.type !== 'rate-limit' || policyOf(first) !== policyOf(snippet)) return [];
+  const keys = control.keys.flatMap((key) => /^header:(.+)/.exec(key)?.[1] ?? []);
+  const edit = headerEditsOf(snippet.control, 'inputHeaders').find(({ name }) => overlap([name], keys));
+  return edit
+    ? warning(
+        `${orderOf(first, snippet)}, so that it precedes a login. It counts by the client's ${edit.name}, which a client can vary to avoid the limit. Use a key that the snippet does not set`,
       )
     : [];
+}
+
+function amongLogins(first: Step, second: Step): readonly Finding[] {
+  const isAlike =
+    first.hasSnippetBefore === second.hasSnippetBefore &&
+    lastMethodOf(first.control) === lastMethodOf(second.control);
+  if (isAlike)
+    return byAge(first, second, 'Attach one of the logins to a more trusted owner, such as the Gateway');
+  const order = `${orderOf(first, second)}. A client must pass both in this order`;
+  const replaced = identityHeadersOfLogin(second.control);
+  const name = identityHeadersOfLogin(first.control).find((one) => overlap([one], replaced));
+  return name === undefined
+    ? note(order)
+    : warning(`${order}, and the second replaces ${name}. Give each login its own identity headers`);
+}
+
+function beforeLessTrusted(snippet: Step, check: Step, all: readonly Step[]): readonly Finding[] {
+  const isBuiltIn = check.isSelfContained === true && isCheck(check);
+  if (snippet.control.type !== 'snippets' || !isBuiltIn || !isLessTrusted(check, snippet.owner)) return [];
+  const order = orderOf(snippet, check);
+  const edit = 'Attach both to the same target';
+  const variable = identityVariableOf(snippet.control, check.control);
+  if (variable !== undefined)
+    return warning(`${order}, so $${variable} is not a verified user. This can open access. ${edit}`);
+  const readsRequest = (step: Step): boolean =>
+    policyOf(step) === policyOf(snippet) &&
+    (step.role === 'authenticator' || step.control.type === 'header-acl');
+  if (!actsOnRequests(snippet) && !all.some(readsRequest)) return [];
+  const message = `${order}: its own responses need no such check, and its policy does not see that login's user`;
+  // A check that follows a snippet of its own owner is expected to follow the other snippets too.
+  return check.hasSnippetBefore ? note(message) : warning(`${message}. This can open access. ${edit}`);
+}
+
+/** A login between two snippets: the variables of the first have no user, and those of the second have one. */
+function betweenSnippets(login: Step, snippet: Step, all: readonly Step[]): readonly Finding[] {
+  const isSnippet = ({ control }: Step): boolean => control.type === 'snippets';
+  if (!isSnippet(snippet) || !all.slice(0, all.indexOf(login)).some(isSnippet)) return [];
+  const variable = identityVariableOf(snippet.control, login.control);
+  return variable === undefined
+    ? []
+    : note(`${orderOf(login, snippet)}, so $${variable} is the verified user`);
+}
+
+function actsOnRequests({ control }: Step): boolean {
+  return someField(
+    control,
+    (field, value) =>
+      field === 'inputHeaders' || (field === 'type' && (value === 'return' || value === 'rewrite')),
+  );
+}
+
+function isCheck(step: Step): boolean {
+  return (
+    step.stage === 'access' &&
+    restricts(step) &&
+    !['waf', 'snippets', 'identity-removal'].includes(step.control.type)
+  );
+}
+
+function amongChecks(first: Step, second: Step): readonly Finding[] {
+  if (!isCheck(first) || first.isDetecting === true || second.isDetecting === true) return [];
+  // An Ingress has a body limit by default.
+  if (second.control.type === 'body-limit' && isOfIngress(second)) return [];
+  const isSnippet = second.control.type === 'snippets';
+  const isOfOnePolicy = policyOf(first) === policyOf(second);
+  const isAhead =
+    first.owner === second.owner &&
+    first.role !== 'authenticator' &&
+    (isSnippet
+      ? isOfOnePolicy
+      : isCheck(second) && !isOfOnePolicy && first.control.type !== second.control.type);
+  const isAwaited =
+    isLessTrusted(first, second.owner) && (isSnippet ? actsOnRequests(second) : isCheck(second));
+  return isAhead || isAwaited
+    ? note(`${orderOf(first, second)}, so the requests that it refuses get its status`)
+    : [];
+}
+
+/** A limit by the user of a policy's login does not wait for ExternalAuth. */
+function limitsByUser(steps: readonly Step[]): readonly Finding[] {
+  const keys = steps.flatMap(({ control }) =>
+    identityHeadersOfLogin(control).map((name) => `header:${name}`),
+  );
+  return steps.flatMap(({ control, title }) =>
+    control.type === 'rate-limit' && overlap(control.keys, keys)
+      ? note(`runs ${title} before ExternalAuth, so the requests that it refuses get its status`)
+      : [],
+  );
 }

@@ -137,41 +137,51 @@ describe('steps that see other data than expected', () => {
   const DENY_USER = 'denyHeaders: [{name: X-User, patterns: [bob]}]';
   const SERVICE = `authentication: {service: {backendRef: {${APP}}, responseHeaders: [X-Token]}}`;
 
-  for (const [note, ...objects] of [
-    ['before ExternalAuth. This can open access', route(`${REWRITE}, ${AUTH}`)],
+  const OTHER_FILTER = 'filters: [{name: g}]';
+  const responder = (name: string): string =>
+    object('TricksterFilter', name, "source: 'export function onResponse() {}'");
+  const RESPONDERS = [route(''), responder('r'), responder('s')];
+
+  for (const [warning, ...objects] of [
     ['request rewriter default/p after RequestHeaderModifier', MODIFIED, policy(SET_TAG)],
-    ['if the filter relies on that edit', route(SCRIPT), policy(`phase: Late, ${REWRITER}`)],
+    ['if the filter relies on that edit', route(SCRIPT), policy(`phase: Late, ${REWRITER}`, ON_GATEWAY)],
+    ['which can override it', route(''), policy(`phase: Late, ${SET_TAG}`, ON_GATEWAY), second(SET_TAG)],
     [
-      'the mirror gets no header that the filter sets',
-      route(SCRIPT),
-      policy(`mirror: {backendRef: {${APP}}}`),
-    ],
-    ['which can override it', route(''), policy(SET_TAG), second(SET_TAG)],
-    [
-      'Both are Late',
+      'default/f before TricksterFilter default/g in onRequest',
       route(''),
       BLOCKER,
       policy(`phase: Late, ${FILTERS}`, ON_GATEWAY),
-      second('filters: [{name: g}]'),
-    ],
-    ['A client must pass both in this order', route(''), policy(SERVICE), second(PASSWORD)],
-    ['checks the verified value of X-User', route(''), policy(DENY_USER), second(PASSWORD)],
-    [
-      'does not check the verified value of X-Token',
-      route(''),
-      policy(DENY_USER.replace('User', 'Token')),
-      second(SERVICE),
+      second(OTHER_FILTER),
     ],
     [
-      'because its policy is newer',
+      'default/r before TricksterFilter default/s in onResponse',
+      ...RESPONDERS,
+      policy('phase: Late, filters: [{name: r}]', ON_GATEWAY),
+      second('filters: [{name: s}]'),
+    ],
+    [
+      'default/s before TricksterFilter default/r in onResponse',
+      ...RESPONDERS,
+      policy('filters: [{name: r}]', ON_GATEWAY),
+      second('phase: Early, filters: [{name: s}]'),
+    ],
+    ['List both filters in one policy', route(''), BLOCKER, policy(FILTERS), second(OTHER_FILTER)],
+    ['Put both rewrites in one policy', route(''), policy(SET_TAG), second(SET_TAG)],
+    [
+      'Put both snippets in one policy',
       route(''),
       policy(snippet('return 204;')),
       second(snippet('return 403;')),
     ],
+    ['Attach one of the logins to a more trusted owner', route(''), policy(SERVICE), second(SERVICE)],
+    ['the second replaces X-User', route(''), policy(SERVICE.replace('Token', 'User')), second(PASSWORD)],
+    ['refuses every user', route(''), policy(`${DENY_USER.replace('bob', "'.+'")}, ${PASSWORD}`)],
     [
-      'so that it precedes a login',
+      "counts by the client's x-key",
       route(''),
-      policy(`${OFFICE}, ${snippet('return 204;')}`),
+      policy(
+        `rateLimits: [{limit: 1, window: 1s, keys: ['header:X-Key']}], ${snippet('more_set_input_headers "X-Key: a";')}`,
+      ),
       second(PASSWORD),
     ],
     [
@@ -179,6 +189,51 @@ describe('steps that see other data than expected', () => {
       route(''),
       policy(snippet('return 204;'), ON_GATEWAY),
       second(`${DENY_BOTS}, ${PASSWORD}`),
+    ],
+  ] as const)
+    it(`validate warns about an order that the manifests do not show: ${warning}`, () => {
+      const { text, exitCode } = validate(objects);
+      expect(
+        text.split('\n').find((line) => line.includes(warning)),
+        text,
+      ).to.contain('warning: HTTPRoute');
+      expect(exitCode, text).to.equal(1);
+    });
+
+  for (const [note, ...objects] of [
+    ['before ExternalAuth. This can open access', route(`${REWRITE}, ${AUTH}`)],
+    [
+      'the mirror gets no header that the filter sets',
+      route(SCRIPT),
+      policy(`mirror: {backendRef: {${APP}}}`),
+    ],
+    [
+      'rate limit default/p before ExternalAuth',
+      route(AUTH),
+      policy(
+        `rateLimits: [{limit: 1, window: 1s, keys: ['header:X-Name']}], ${PASSWORD.replace('X-User', 'X-Name')}`,
+      ),
+    ],
+    ['A client must pass both in this order', route(''), policy(SERVICE), second(PASSWORD)],
+    ['checks the verified value of X-User', route(''), policy(DENY_USER), second(PASSWORD)],
+    [
+      'checks the verified value of X-Token',
+      route(''),
+      policy(DENY_USER.replace('User', 'Token')),
+      second(SERVICE),
+    ],
+    ['IP ACL default/p before authentication default/q', route(''), policy(OFFICE), second(PASSWORD)],
+    [
+      'body limit default/p before authentication',
+      route(''),
+      policy('requestBody: {maxSize: 1Ki}'),
+      second(PASSWORD),
+    ],
+    [
+      'authentication default/q before nginx snippet',
+      route(''),
+      policy(snippet('return 204;'), ON_GATEWAY),
+      second(PASSWORD),
     ],
   ] as const)
     it(`validate only notes an order that the manifests do not show: ${note}`, () => {
@@ -194,9 +249,10 @@ describe('steps that see other data than expected', () => {
     for (const objects of [
       [MODIFIED, policy(REWRITER)],
       [route(''), policy(SET_TAG), second(REWRITER)],
-      [route(''), policy(OFFICE), second(PASSWORD)],
+      [route(''), policy(`${OFFICE}, ${PASSWORD}`)],
       [route(''), policy(snippet('add_header X-A b;'), ON_GATEWAY), second(`${DENY_BOTS}, ${PASSWORD}`)],
-      [route(''), policy(snippet('return 204;'), ON_GATEWAY), second(PASSWORD)],
+      [route(''), BLOCKER, policy('filters: [{name: f}, {name: g}]')],
+      [route(''), BLOCKER, policy(`phase: Early, ${FILTERS}`), second(OTHER_FILTER)],
     ])
       expect(validate(objects).text).to.match(/^\d+ objects, no problem/);
   });
