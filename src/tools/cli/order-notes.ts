@@ -163,14 +163,15 @@ function beforeFilter(first: Step, filter: Step): readonly Finding[] {
     : [];
 }
 
-/** Each hook of two TricksterFilters runs in the same order, so the second has the last word on the response too. */
+function hooksOf({ control, isListed }: Step): readonly string[] {
+  return control.type === 'filter' && isListed !== true ? control.hooks : [];
+}
+
+/** The filters of policies. Each hook runs in the same order, so the second has the last word on the response too. */
 function amongFilters(first: Step, second: Step): readonly Finding[] {
-  if (first.control.type !== 'filter' || second.control.type !== 'filter' || second.isListed === true)
-    return [];
-  const { hooks } = second.control;
-  const shared = first.control.hooks.filter((hook) => hooks.includes(hook));
-  if (shared.length === 0 || first.isListed === true) return [];
-  if (first.owner === second.owner && (first.phase ?? 'Late') === (second.phase ?? 'Late'))
+  const shared = hooksOf(first).filter((hook) => hooksOf(second).includes(hook));
+  if (shared.length === 0) return [];
+  if (first.owner === second.owner && (first.phase === 'Early') === (second.phase === 'Early'))
     return first.policy === second.policy
       ? []
       : byAge(first, second, 'List both filters in one policy, or give the policies different phases');
@@ -193,26 +194,31 @@ function afterFilter(filter: Step, rewrite: Step): readonly Finding[] {
 }
 
 function amongRewrites(first: Step, second: Step): readonly Finding[] {
-  if (!isPolicyRewrite(first) || !isPolicyRewrite(second) || policyOf(first) === policyOf(second)) return [];
-  // `proxy_set_header` cannot override the other edits of a rewriter.
-  const headersOf = ({ control, headers }: Step) =>
-    control.type === 'rewriter' && (first.stage === 'forward' || second.stage === 'forward')
-      ? headersRewrittenBy({ instructions: control.instructions.filter(([what]) => what === 'header') })
-      : headers;
-  if (!overlap(headersOf(first), headersOf(second))) return [];
-  const isAlike = first.owner === second.owner && first.stage === second.stage;
-  if (isAlike && first.phase === second.phase && first.owner !== 'operator')
+  if (!canOverride(first, second)) return [];
+  const isAlike =
+    first.owner === second.owner && first.stage === second.stage && first.phase === second.phase;
+  if (isAlike && first.owner !== 'operator')
     return byAge(first, second, 'Put both rewrites in one policy, or give the policies different phases');
-  const isImplicit =
-    second.phase === 'Late'
-      ? !first.phase || isLateAndLessTrusted(first, second)
-      : !second.phase && first.phase === 'Late';
+  const phases = new Set([first.phase, second.phase]);
+  const isImplicit = phases.has('Late') && (phases.has(undefined) || isLateAndLessTrusted(first, second));
   if (!isImplicit) return [];
   const edit =
     first.owner === 'operator' || isOfIngress(first)
       ? 'To run the second one first, set "phase: Early" in its policy'
       : 'Set "phase: Early" in the policy of the one that must run first';
   return warning(`${orderOf(first, second)}, which can override it. ${edit}`);
+}
+
+/** Whether these are the rewrites of two policies, and change the same part of a request. */
+function canOverride(first: Step, second: Step): boolean {
+  if (!isPolicyRewrite(first) || !isPolicyRewrite(second) || policyOf(first) === policyOf(second))
+    return false;
+  // `proxy_set_header` cannot override the other edits of a rewriter.
+  const headersOf = ({ control, headers }: Step) =>
+    control.type === 'rewriter' && (first.stage === 'forward' || second.stage === 'forward')
+      ? headersRewrittenBy({ instructions: control.instructions.filter(([what]) => what === 'header') })
+      : headers;
+  return overlap(headersOf(first), headersOf(second));
 }
 
 /** `Late` edits are sorted by kind, and only then by owner. A route's filter thus precedes a Gateway's rewriter. */
@@ -314,21 +320,21 @@ function isCheck(step: Step): boolean {
 
 function amongChecks(first: Step, second: Step): readonly Finding[] {
   if (!isCheck(first) || first.isDetecting === true || second.isDetecting === true) return [];
-  // An Ingress has a body limit by default.
-  if (second.control.type === 'body-limit' && isOfIngress(second)) return [];
-  const isSnippet = second.control.type === 'snippets';
-  const isOfOnePolicy = policyOf(first) === policyOf(second);
-  const isAhead =
-    first.owner === second.owner &&
-    first.role !== 'authenticator' &&
-    (isSnippet
-      ? isOfOnePolicy
-      : isCheck(second) && !isOfOnePolicy && first.control.type !== second.control.type);
   const isAwaited =
-    isLessTrusted(first, second.owner) && (isSnippet ? actsOnRequests(second) : isCheck(second));
-  return isAhead || isAwaited
+    isLessTrusted(first, second.owner) &&
+    (second.control.type === 'snippets' ? actsOnRequests(second) : isCheck(second));
+  return isAwaited || isSortedAhead(first, second)
     ? note(`${orderOf(first, second)}, so the requests that it refuses get its status`)
     : [];
+}
+
+/** Whether a list or limit precedes the snippet of its own policy, or a check of its owner's other policies. */
+function isSortedAhead(list: Step, other: Step): boolean {
+  if (list.owner !== other.owner || list.role === 'authenticator') return false;
+  const { type } = other.control;
+  if (policyOf(list) === policyOf(other)) return type === 'snippets';
+  // An Ingress has a body limit by default.
+  return isCheck(other) && type !== list.control.type && !(type === 'body-limit' && isOfIngress(other));
 }
 
 /** A limit by the user of a policy's login does not wait for ExternalAuth. */
