@@ -7,7 +7,6 @@ import { headerEditsOf, identityVariableOf } from '../../control-plane/translati
 import { identityHeadersOfLogin, lastMethodOf } from '../../controls/authentication/definition.js';
 import { titleOf } from '../../controls/definitions.js';
 import { headersRewrittenBy } from '../../controls/request-rewriter/config.js';
-import { compilePatternSet } from '../../engine/pipeline/routing/pattern.js';
 import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import { isSameName } from '../../shared/formats/http/header-names.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
@@ -236,8 +235,7 @@ function withinTurn(first: Step, second: Step): readonly Finding[] {
   return second.control.deny.flatMap(({ name, patterns }) => {
     if (!overlap([name], identity)) return [];
     const order = `${orderOf(first, second)}, so it checks the verified value of ${name}`;
-    const denied = compilePatternSet(patterns);
-    return ANY_USERS.every((user) => denied.matching(user).length > 0)
+    return patterns.some((pattern) => MATCHES_EVERY_USER.test(pattern))
       ? warning(
           `${order}, and refuses every user. Remove that entry: the login already replaces a forged ${name}`,
         )
@@ -245,8 +243,8 @@ function withinTurn(first: Step, second: Step): readonly Finding[] {
   });
 }
 
-/** Patterns that match both of these names are not meant to ban a user. */
-const ANY_USERS = ['someone', 'else'];
+/** Patterns that consist of wildcards alone, such as `.+`, `^.*$`, `(?s).+` and `\S+`. */
+const MATCHES_EVERY_USER = /^(?:\(\?[a-z]+\))?\^?\(?(?:(?:\.|\\[Sw])[*+]?)*(?:\.|\\[Sw])[*+]\)?\$?$/;
 
 function beforeSnippet(first: Step, snippet: Step): readonly Finding[] {
   const { control } = first;
