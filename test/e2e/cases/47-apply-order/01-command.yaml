@@ -18,15 +18,10 @@ commands:
       metadata: { name: $name }
       spec: { targetRefs: [{ kind: HTTPRoute, name: $name }], ipACL: { allow: [192.0.2.0/24] } }" >>policies.yaml
       done
-  - run: |
-      trap 'exit 0' TERM
-      address=$(address)
-      while sleep 0.02; do
-        for name in r10 r49; do
-          curl -s -o /dev/null -w '%{http_code}\n' -H "Host: $name.$CASE.test" "http://$address/" >>"$STATE/site/statuses"
-        done
-      done
+  - run: bash stranger.sh "$(address)"
     background: stranger
+  - run: grep -qx 404 "$STATE/site/statuses"
+    retry: true
   - run: k apply -k "$STATE/site"
     timeout: 120
   - run: for name in r10 r49; do request http://any/ --host $name.$CASE.test --at every --status 403; done
