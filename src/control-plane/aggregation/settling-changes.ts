@@ -13,7 +13,7 @@ import { type AnyObject, isOfKind } from '../apis/objects.js';
 import type { TricksterTrafficPolicy } from '../apis/policy/traffic/trickster-traffic-policy.js';
 import { restrictsAccess } from '../graph/checks/trickster-traffic-policy.js';
 import type { AnyRoute } from '../graph/nodes/kind-resolver.js';
-import { isSuccessor, LostMatches, type Predecessors, supersedes, targetsOf } from './successors.js';
+import { LostMatches } from './lost-matches.js';
 
 /** No change waits longer in a namespace that never settles, unless the settle time itself is longer. */
 const MAX_WAIT_MS = 30_000;
@@ -29,11 +29,7 @@ const NONE: readonly ForeignPolicy[] = [];
 
 /** A change that has not settled. `dueMs` is the latest time at which it does. */
 type Unsettled = { readonly dueMs: number } & (
-  | {
-      readonly type: 'new route';
-      readonly object: AnyRoute & KubernetesObject;
-      readonly predecessors: Predecessors;
-    }
+  | { readonly type: 'new route'; readonly object: AnyRoute & KubernetesObject }
   | { readonly type: 'deleted policy'; readonly object: TricksterTrafficPolicy }
   | { readonly type: 'deleted foreign policy'; readonly object: ForeignPolicy }
 );
@@ -42,14 +38,14 @@ interface UnsettledNamespace {
   settlesAtMs: number;
   /** By {@link idOf}, or by the description of another implementation's policy. */
   readonly changes: Map<string, Unsettled>;
-  /** The key of the latest new access policy, by its targets. */
-  readonly newPolicies: Map<string, string>;
 }
 
 export class SettlingChanges {
   readonly #settleMs: number;
-  readonly #lost: LostMatches;
+  readonly #maxWaitMs: number;
   readonly #namespaces = new Map<string, UnsettledNamespace>();
+  /** By namespace. */
+  readonly #lost = new Map<string, LostMatches>();
   #observed = EMPTY_CLUSTER;
   #result = EMPTY_CLUSTER;
   /** The kinds whose waiting changes are no longer those of the last result. */
@@ -60,7 +56,7 @@ export class SettlingChanges {
 
   constructor(settleMs: number) {
     this.#settleMs = settleMs;
-    this.#lost = new LostMatches(settleMs);
+    this.#maxWaitMs = Math.max(MAX_WAIT_MS, settleMs);
   }
 
   /** The time from the last snapshot until a change settles. Undefined if none waits. */
@@ -84,13 +80,13 @@ export class SettlingChanges {
     this.#clockMs = clockMs;
     const before = this.#observed;
     this.#observed = observed;
-    this.#lost.advanceTo(this.#nowMs);
+    this.#dropOldLosses();
     for (const kind of COUNTED_KINDS)
       for (const key of changedKeys<AnyObject>(before[kind], observed[kind]))
         this.#followObject(before[kind].get(key), observed[kind].get(key));
     this.#followForeign(before.foreignPolicies, observed.foreignPolicies);
-    this.#release((change, { settlesAtMs }) => Math.min(settlesAtMs, change.dueMs) <= this.#nowMs);
-    this.#releaseSuccessors();
+    this.#release();
+    this.#judgeSuccessors();
     return (this.#result = this.#withUnsettled(before));
   }
 
@@ -104,15 +100,12 @@ export class SettlingChanges {
   }
 
   #create(object: AnyObject): void {
-    const { changes, newPolicies } = this.#unsettle(object);
+    const { changes } = this.#unsettle(object);
     changes.delete(idOf(object));
-    if (isOfKind('TricksterTrafficPolicy', object)) newPolicies.set(targetsOf(object), keyOf(object));
     if (!isRoute(object)) return;
-    const pending = { ...object, isPending: true };
     changes.set(idOf(object), {
       type: 'new route',
-      object: pending,
-      predecessors: new Map(),
+      object: { ...object, isPending: true },
       dueMs: this.#latestMs,
     });
   }
@@ -123,19 +116,23 @@ export class SettlingChanges {
     const waiting = changes?.get(idOf(next));
     if (waiting?.type === 'new route')
       changes?.set(idOf(next), { ...waiting, object: { ...next, isPending: true } });
-    else this.#lost.noteChange(old, next, this.#result.TricksterTrafficPolicy);
+    else this.#noteLoss(old, next);
   }
 
   #delete(object: AnyObject): void {
-    const { changes, newPolicies } = this.#unsettle(object);
+    const { changes } = this.#unsettle(object);
     // A route that was still waiting has never been served.
     if (changes.delete(idOf(object))) return;
-    if (isRoute(object)) this.#lost.noteChange(object, undefined, this.#result.TricksterTrafficPolicy);
-    if (!isOfKind('TricksterTrafficPolicy', object)) return;
-    if (newPolicies.get(targetsOf(object)) === keyOf(object)) newPolicies.delete(targetsOf(object));
-    if (!restrictsAccess(object)) return;
+    if (isRoute(object)) this.#noteLoss(object, undefined);
+    if (!isOfKind('TricksterTrafficPolicy', object) || !restrictsAccess(object)) return;
     const deleted = { ...object, isDeleted: true };
     changes.set(idOf(object), { type: 'deleted policy', object: deleted, dueMs: this.#latestMs });
+  }
+
+  #noteLoss(old: AnyRoute, next: AnyRoute | undefined): void {
+    const lost = this.#lost.get(namespaceOf(old)) ?? new LostMatches();
+    lost.noteChange(old, next, this.#result, this.#nowMs);
+    this.#lost.set(namespaceOf(old), lost);
   }
 
   #followForeign(before: readonly ForeignPolicy[] = NONE, after: readonly ForeignPolicy[] = NONE): void {
@@ -157,7 +154,6 @@ export class SettlingChanges {
     const namespace = this.#namespaces.get(name) ?? {
       settlesAtMs: 0,
       changes: new Map(),
-      newPolicies: new Map(),
     };
     namespace.settlesAtMs = this.#nowMs + this.#settleMs;
     this.#namespaces.set(name, namespace);
@@ -165,48 +161,53 @@ export class SettlingChanges {
   }
 
   get #latestMs(): number {
-    return this.#nowMs + Math.max(MAX_WAIT_MS, this.#settleMs);
+    return this.#nowMs + this.#maxWaitMs;
   }
 
-  #release(isOver: (change: Unsettled, namespace: UnsettledNamespace) => boolean): void {
-    for (const [name, namespace] of this.#namespaces) {
-      for (const [id, change] of namespace.changes) {
-        if (!isOver(change, namespace)) continue;
-        namespace.changes.delete(id);
+  #release(): void {
+    for (const [name, { settlesAtMs, changes }] of this.#namespaces) {
+      for (const [id, change] of changes) {
+        if (Math.min(settlesAtMs, change.dueMs) > this.#nowMs) continue;
+        changes.delete(id);
         this.#outdated.add(change.type === 'deleted foreign policy' ? FOREIGN : change.object.kind);
       }
-      if (namespace.settlesAtMs <= this.#nowMs) this.#namespaces.delete(name);
+      if (settlesAtMs <= this.#nowMs) this.#namespaces.delete(name);
     }
   }
 
-  #releaseSuccessors(): void {
-    const observed = this.#observed.TricksterTrafficPolicy;
-    this.#release((change, { newPolicies }) => {
-      if (change.type !== 'deleted policy') return false;
-      const next = observed.get(newPolicies.get(targetsOf(change.object)) ?? '');
-      return next !== undefined && supersedes(next, change.object);
-    });
-    for (const { changes } of this.#namespaces.values())
-      for (const [id, change] of changes) {
-        if (change.type !== 'new route') continue;
-        const predecessors = this.#lost.predecessorsOf(change.object, change.predecessors);
-        if (predecessors !== change.predecessors) changes.set(id, { ...change, predecessors });
-      }
+  #dropOldLosses(): void {
+    for (const [name, lost] of this.#lost) {
+      const isUnsettled = (this.#namespaces.get(name)?.settlesAtMs ?? 0) > this.#nowMs;
+      // A successor can be created at the end of the longest wait, and then wait as long again.
+      lost.dropUntil(this.#nowMs - (isUnsettled ? 2 * this.#maxWaitMs : this.#settleMs));
+      if (lost.isEmpty) this.#lost.delete(name);
+    }
+  }
+
+  #judgeSuccessors(): void {
     // A deleted policy that still applies protects a route that is created again.
-    const policies = lazy(() =>
-      updateMap(
-        observed,
-        this.#changes().flatMap((one) =>
-          one.type === 'deleted policy' ? [[keyOf(one.object), one.object] as const] : [],
-        ),
-      ),
-    );
-    this.#release(
-      (change) =>
-        change.type === 'new route' &&
-        change.predecessors.size > 0 &&
-        isSuccessor(change.object, change.predecessors, policies()),
-    );
+    const policies = lazy(() => {
+      const kept = this.#changes().filter((one) => one.type === 'deleted policy');
+      const entries = kept.map(({ object }) => [keyOf(object), object] as const);
+      return { TricksterTrafficPolicy: updateMap(this.#observed.TricksterTrafficPolicy, entries) };
+    });
+    for (const [name, lost] of this.#lost) {
+      const changes = this.#namespaces.get(name)?.changes ?? new Map<string, Unsettled>();
+      const waiting = [...changes.values()].filter((one) => one.type === 'new route');
+      if (waiting.length === 0) continue;
+      const verdicts = lost.judge(
+        waiting.map(({ object }) => object),
+        policies(),
+      );
+      for (const [index, change] of waiting.entries()) {
+        const { object } = change;
+        if (verdicts[index] === 'serves') changes.delete(idOf(object));
+        else if (verdicts[index] === 'refuses' && object.holdsMatches !== true)
+          changes.set(idOf(object), { ...change, object: { ...object, holdsMatches: true } });
+        else continue;
+        this.#outdated.add(object.kind);
+      }
+    }
   }
 
   #changes(): readonly Unsettled[] {

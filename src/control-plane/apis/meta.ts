@@ -32,6 +32,8 @@ export interface KubernetesObject {
   readonly failsOnlyHttp?: boolean;
   /** A new route that is not served yet, because its policy may still arrive. */
   readonly isPending?: boolean;
+  /** A pending route that refuses the requests of its matches, so that no broader route gets them. */
+  readonly holdsMatches?: boolean;
   /** A deleted object that still applies. */
   readonly isDeleted?: boolean;
   /** Stands for a policy that a restore has not brought back. Its targets fail closed. */

@@ -136,7 +136,8 @@ export class AdoptedClasses {
   }
 
   #isInUse(name: string, cluster: ClusterSnapshot): boolean {
-    const { tcpServicesConfigMap, udpServicesConfigMap } = this.#settings;
+    const { tcpServicesConfigMap, udpServicesConfigMap, className = name } = this.#settings;
+    if (className !== name) return false;
     return (
       (tcpServicesConfigMap ?? udpServicesConfigMap) !== undefined ||
       this.#ingressesOf(name, cluster).length > 0

@@ -29,14 +29,6 @@ describe('a change of several objects, while new routes wait for their policies'
     const targetRefs = [{ kind: 'HTTPRoute', name: targetName, sectionName }];
     return k8s.manifest('TricksterTrafficPolicy', `shop/${name}`, { targetRefs, ...settings });
   };
-  const login = (name: string) => [
-    policy(name, 'a', { authentication: { basic: { usersFrom: { name } } } }),
-    {
-      ...k8s.manifest('Secret', `shop/${name}`),
-      spec: undefined,
-      stringData: { auth: 'ann:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=' },
-    },
-  ];
   const site = (port: number, objects: readonly object[]): readonly object[] => [
     k8s.gatewayClass(),
     k8s.addressPool(),
@@ -57,25 +49,23 @@ describe('a change of several objects, while new routes wait for their policies'
       [[route('a', ['all']), policy('p', 'a')], '403 403'],
       [[route('b', ['all']), policy('p', 'b')], '403 403'],
     ],
-    'renaming a protected route, its policy and its Service fails no request': [
-      [[route('a', ['all', 'admin']), policy('p', 'a')], '403 403'],
-      [[route('a', ['all', 'admin']), policy('p', 'a'), route('b', ['all', 'admin'], 'other')], '403 403'],
-      [[route('b', ['all', 'admin'], 'other'), policy('q', 'b')], '403 403'],
-    ],
-    'a renamed route with a further rule waits for the policy of that rule': [
-      [[route('a', ['all'])], '200 200'],
-      [[route('a', ['all']), route('b', ['all', 'admin'])], '200 200'],
-      [[route('b', ['all', 'admin'])], '404 404'],
-      [[route('b', ['all', 'admin']), policy('p', 'b/admin')], '200 403'],
-    ],
-    'a renamed route waits for as many access controls as it had': [
-      [[route('a', ['all']), policy('p', 'a'), policy('broad', 'a', ALLOW)], '403 403'],
-      [[route('b', ['all']), policy('broad', 'b', ALLOW)], '404 404'],
-      [[route('b', ['all']), policy('broad', 'b', ALLOW), policy('p', 'b')], '403 403'],
-    ],
-    'moving a protected rule to another Service, beside a new one, keeps it from the broader rule': [
+    'renaming a route and its policy with the deletions last fails no request': [
       [[route('a', ['all', 'admin']), policy('p', 'a/admin')], '200 403'],
-      [[route('a', ['all']), route('b', ['admin', 'metrics'], 'other'), policy('p', 'b')], '200 403'],
+      [[route('a', ['all', 'admin']), policy('p', 'a/admin'), route('b', ['all', 'admin'])], '200 403'],
+      [[route('b', ['all', 'admin']), policy('q', 'b/admin')], '200 403'],
+    ],
+    'renaming two routes with the same match fails no request': [
+      [[route('a', ['all']), route('c', ['all'], 'other')], '200 200'],
+      [[route('b', ['all']), route('d', ['all'], 'other')], '200 200'],
+    ],
+    'a renamed route with a further rule waits, whatever policies it has': [
+      [[route('a', ['all'])], '200 200'],
+      [[route('b', ['all', 'admin']), policy('broad', 'b', ALLOW)], '500 500'],
+    ],
+    'a renamed route waits for each access policy that it had': [
+      [[route('a', ['all']), policy('p', 'a'), policy('broad', 'a', ALLOW)], '403 403'],
+      [[route('b', ['all']), policy('broad', 'b', ALLOW), policy('l', 'b', LIMIT)], '500 500'],
+      [[route('b', ['all']), policy('broad', 'b', ALLOW), policy('p', 'b')], '403 403'],
     ],
     'moving a protected rule to a route of its own keeps it from the broader rule': [
       [[route('a', ['all', 'admin']), policy('p', 'a/admin')], '200 403'],
@@ -83,18 +73,23 @@ describe('a change of several objects, while new routes wait for their policies'
     ],
     'moving it with a new policy does not close the route that it leaves': [
       [[route('a', ['all', 'admin']), policy('p', 'a/admin')], '200 403'],
+      [[route('a', ['all']), route('b', ['admin'])], '200 500'],
       [[route('a', ['all']), route('b', ['admin']), policy('q', 'b')], '200 403'],
+    ],
+    'moving it to another Service refuses its requests during the wait': [
+      [[route('a', ['all', 'admin']), policy('p', 'a/admin')], '200 403'],
+      [[route('a', ['all']), route('b', ['admin'], 'other')], '200 500'],
+    ],
+    'splitting a route serves the broad part only once the protected part is back': [
+      [[route('a', ['all', 'admin']), policy('p', 'a/admin')], '200 403'],
+      [[route('b', ['all'])], '500 500'],
+      [[route('b', ['all']), route('c', ['admin'])], '200 500'],
+      [[route('b', ['all']), route('c', ['admin']), policy('q', 'c')], '200 403'],
     ],
     'moving an open rule serves it as soon as its new route exists': [
       [[route('a', ['api', 'admin'])], '404 200'],
       [[route('a', ['api'])], '404 404'],
       [[route('a', ['api']), route('b', ['admin'])], '404 200'],
-    ],
-    'a moved rule waits for an access control, which a limit is not': [
-      [[route('a', ['api', 'admin']), policy('p', 'a')], '404 403'],
-      [[route('a', ['api']), policy('p', 'a'), route('b', ['admin'])], '404 404'],
-      [[route('a', ['api']), policy('p', 'a'), route('b', ['admin']), policy('l', 'b', LIMIT)], '404 404'],
-      [[route('a', ['api']), policy('p', 'a'), route('b', ['admin']), policy('q', 'b')], '404 403'],
     ],
     'a route that is deleted and created again keeps its deleted policy': [
       [[route('a', ['all']), policy('p', 'a')], '403 403'],
@@ -104,23 +99,15 @@ describe('a change of several objects, while new routes wait for their policies'
     'a route that returns with another backend waits': [
       [[route('a', ['all'])], '200 200'],
       [[], '404 404'],
-      [[route('a', ['all'], 'other')], '404 404'],
-    ],
-    'a route that takes over a rule and adds another waits': [
-      [[route('a', ['api', 'all'])], '200 200'],
-      [[route('a', ['api']), route('b', ['all', 'admin'])], '404 404'],
+      [[route('a', ['all'], 'other')], '500 500'],
     ],
     'a new route waits beside an edit of its neighbor': [
       [[route('a', ['api'])], '404 404'],
       [[route('a', ['docs']), route('b', ['admin'])], '404 404'],
     ],
-    'renaming a policy together with its Secret keeps the login working': [
-      [[route('a', ['all']), ...login('p')], '401 401'],
-      [[route('a', ['all']), ...login('q')], '401 401'],
-    ],
-    'a deleted policy is not replaced by a new one of another kind': [
+    'a new policy does not end a deleted one': [
       [[route('a', ['all']), policy('p', 'a')], '403 403'],
-      [[route('a', ['all']), policy('l', 'a', LIMIT)], '403 403'],
+      [[route('a', ['all']), policy('q', 'a', ALLOW)], '403 403'],
     ],
   };
 

@@ -142,6 +142,22 @@ describe('the settle time', () => {
     }),
   );
 
+  it(
+    'says why a route that replaces another refuses requests, and serves it after the wait',
+    scenario(false, async (stage) => {
+      const { api, simulation, gateway, open } = stage;
+      const successor = await simulation.teams.addRoute(SHOP, gateway, 'open');
+      const hostnames = [open, successor].map(({ name }) => `${name}.${gateway.name}.test`);
+      await simulation.teams.apply('HTTPRoute', SHOP, successor.name, { spec: { hostnames } });
+      await simulation.teams.deleteRoute(open);
+      expect(await watch(stage, [successor], 1_900)).to.deep.equal([['closed']]);
+      expect(JSON.stringify([...stage.replica.served.routes])).to.contain('kubernetes.settle_time');
+      expect(await acceptedOf(api, successor)).to.include({ status: 'Unknown', reason: 'Pending' });
+      expect(await watch(stage, [successor], 1_000)).to.deep.equal([['closed', 'open']]);
+      expect(await acceptedOf(api, successor)).to.include({ status: 'True' });
+    }),
+  );
+
   for (let seed = FIRST_SEED; seed < FIRST_SEED + 5; seed++)
     it(
       `opens no route while a tool creates and deletes routes and policies in any order (seed ${seed})`,

@@ -160,7 +160,7 @@ function foreignParentRouteOf<R extends AnyRoute>(
 }
 
 function toAttaching(kind: RouteKind, route: AnyRoute & KubernetesObject, lookup: GraphLookup) {
-  const { metadata, spec, isPending } = route;
+  const { metadata, spec } = route;
   // Only a route that looks them up is resolved again when the default Gateways change.
   const defaults = usesDefaultGateways(spec) ? lookup.find('defaultGateways', 'All') : undefined;
   return {
@@ -169,7 +169,7 @@ function toAttaching(kind: RouteKind, route: AnyRoute & KubernetesObject, lookup
     parentRefs: parentRefsOf(route, defaults ?? []),
     firstDefault: spec.parentRefs?.length ?? 0,
     hostnames: 'hostnames' in spec ? spec.hostnames : undefined,
-    isPending,
+    isPending: route.isPending === true && !holdsMatches(route),
   };
 }
 
@@ -188,9 +188,15 @@ function describe(kind: RouteKind, route: AnyRoute & WithWildcardKinds) {
     hasHostnames: 'hostnames' in route.spec && (route.spec.hostnames ?? []).length > 0,
     ...(wildcardKind && { wildcardKind }),
     ...(solverNamespaces && { solverNamespaces }),
+    ...(holdsMatches(route) && { isPending: true }),
     ...requirementsOf(route),
     ...ignoredFieldsOf(route),
   };
+}
+
+/** Only these kinds have policies of their own, and can refuse a request. */
+function holdsMatches(route: KubernetesObject): boolean {
+  return route.holdsMatches === true && (route.kind === 'HTTPRoute' || route.kind === 'GRPCRoute');
 }
 
 function requirementsOf(route: AnyRoute): Pick<RouteBase, 'requiredPolicies' | 'misspelledRequirement'> {

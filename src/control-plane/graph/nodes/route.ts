@@ -40,6 +40,8 @@ export interface RouteBase extends Aged, WithIgnoredFields {
   readonly wildcardKind?: WildcardKind;
   /** The other namespaces that may respond to ACME challenges for its hostnames. */
   readonly solverNamespaces?: readonly string[];
+  /** It is new and attached, but refuses its requests until its policies can have arrived. */
+  readonly isPending?: boolean;
   /** The names in the annotation `required-policies`. */
   readonly requiredPolicies?: readonly string[];
   /** The key of an annotation that resembles `required-policies`, if the route lacks that one. */

@@ -10,12 +10,13 @@ import { ingressOfRoute } from '../../../apis/ingress/implied-names.js';
 import type { Condition } from '../../../apis/meta.js';
 import { REQUIRED_POLICIES } from '../../../apis/ingress/required-policies-annotation.js';
 import { DELETED_ROUTE } from '../../../apis/source-gaps.js';
-import { routeConditions } from '../../conditions/route.js';
+import { ROUTE_PENDING, routeConditions } from '../../conditions/route.js';
 import type { RuleNode } from '../../nodes/http-rule.js';
 import type { ResolvedRoute, RouteNode } from '../../nodes/route.js';
 import { isRequiredPolicyRef } from '../../references/filter-ref.js';
 import type { Policies } from '../policies.js';
 import {
+  type ClosedRoute,
   type Closure,
   policiesAt,
   RuleClosures,
@@ -48,6 +49,7 @@ export class RequiredPolicies {
   apply(input: RoutesWithPolicies): RoutesWithPolicies {
     this.#follow(input.routes);
     const closed = [...this.#requiring.values()].flatMap((requiring) => {
+      if (requiring.resolved.route.isPending === true) return closePending(requiring.resolved);
       const closures = closuresOf(requiring, input.policies);
       if (closures.length === 0) return [];
       const resolved = withConditions(requiring.resolved, closures, routeConditions.requiredPolicyMissing);
@@ -66,9 +68,29 @@ export class RequiredPolicies {
     for (const { route } of removed) this.#requiring.delete(route.key);
     for (const resolved of added) {
       const requirements = requirementsOf(resolved.route);
-      if (requirements.length > 0) this.#requiring.set(resolved.route.key, { resolved, requirements });
+      if (requirements.length > 0 || resolved.route.isPending === true)
+        this.#requiring.set(resolved.route.key, { resolved, requirements });
     }
   }
+}
+
+/** A pending route requires whatever policy may still arrive. */
+function closePending(resolved: ResolvedRoute): ClosedRoute {
+  const { route, parents } = resolved;
+  const indexes =
+    route.kind === 'HTTPRoute' || route.kind === 'GRPCRoute'
+      ? route.rules.rules.map(({ index }) => index)
+      : [];
+  const closures = parents
+    .flatMap(({ attached }) => attached)
+    .flatMap(({ listener }) => indexes.map((index) => ({ listener, index, reason: ROUTE_PENDING.message })));
+  const pending = parents.map((parent) => ({
+    ...parent,
+    conditions: parent.conditions.map((one) =>
+      one.type === 'Accepted' && parent.accepted ? ROUTE_PENDING : one,
+    ),
+  }));
+  return { resolved: { ...resolved, parents: pending }, closures };
 }
 
 function requirementsOf(route: RouteNode): readonly Requirement[] {

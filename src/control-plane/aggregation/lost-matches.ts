@@ -1,0 +1,151 @@
+/**
+ * Renaming a route, or moving a rule to another route, takes two objects. While the new route waits, the requests that the
+ * old one has lost would go to a broader route, without their access policies.
+ *
+ * A waiting route therefore refuses its requests if it has a match that another route has just lost. It is served at once
+ * only if that serves nothing new: each of its rules was served a moment ago, with no access policy that it lacks now.
+ */
+import { appendTo } from '../../shared/util/collections/collections.js';
+import { perObject } from '../../shared/util/lazy.js';
+import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
+import type { TricksterTrafficPolicy } from '../apis/policy/traffic/trickster-traffic-policy.js';
+import { restrictsAccess } from '../graph/checks/trickster-traffic-policy.js';
+import type { AnyRoute } from '../graph/nodes/kind-resolver.js';
+import { selects } from '../graph/references/label-selector.js';
+
+type Policies = Pick<ClusterSnapshot, 'TricksterTrafficPolicy' | 'foreignPolicies'>;
+
+/** One match of a rule, for one hostname. */
+interface Match {
+  readonly route: AnyRoute;
+  readonly ruleName: string | undefined;
+  readonly hostname: string;
+  /** The hostname and the match. */
+  readonly key: string;
+  /** The key, the parents, and everything else of the rule except its name. */
+  readonly signature: string;
+}
+
+interface LostMatch extends Match {
+  /** Those of the moment before the loss. */
+  readonly policies: Policies;
+  readonly lostAtMs: number;
+}
+
+export type Verdict = 'serves' | 'refuses' | 'waits';
+
+/** The matches that the served routes of one namespace have lost. */
+export class LostMatches {
+  /** By signature, oldest first. */
+  readonly #lost = new Map<string, LostMatch>();
+
+  get isEmpty(): boolean {
+    return this.#lost.size === 0;
+  }
+
+  /** `next` is undefined if the route was deleted. */
+  noteChange(old: AnyRoute, next: AnyRoute | undefined, policies: Policies, lostAtMs: number): void {
+    const { TricksterTrafficPolicy, foreignPolicies = [] } = policies;
+    const kept = new Set((next ? matchesOf(next) : []).map(({ key }) => key));
+    for (const match of matchesOf(old).filter(({ key }) => !kept.has(key))) {
+      this.#lost.delete(match.signature);
+      this.#lost.set(match.signature, {
+        ...match,
+        policies: { TricksterTrafficPolicy, foreignPolicies },
+        lostAtMs,
+      });
+    }
+  }
+
+  dropUntil(timeMs: number): void {
+    for (const [signature, { lostAtMs }] of this.#lost) {
+      if (lostAtMs > timeMs) break;
+      this.#lost.delete(signature);
+    }
+  }
+
+  /** Returns a verdict for each waiting route of the namespace. A route that serves takes its matches back. */
+  judge(waiting: readonly AnyRoute[], policies: Policies): readonly Verdict[] {
+    const lostKeys = new Set(this.#lost.values().map(({ key }) => key));
+    const heldKeys = new Set(waiting.flatMap(matchesOf).map(({ key }) => key));
+    // A route that is served now would get the requests of a protected match that no waiting route refuses.
+    const exposed = new Set(
+      this.#lost
+        .values()
+        .filter((lost) => !heldKeys.has(lost.key) && accessOf(lost, lost.policies).size > 0)
+        .map(({ hostname }) => hostname),
+    );
+    const isUnchanged = (match: Match): boolean => {
+      const lost = this.#lost.get(match.signature);
+      if (!lost || exposed.has(match.hostname) || hasForeignRestriction(lost)) return false;
+      return accessOf(lost, lost.policies).isSubsetOf(accessOf(match, policies));
+    };
+    return waiting.map((route) => {
+      const matches = matchesOf(route);
+      if (!matches.some(({ key }) => lostKeys.has(key))) return 'waits';
+      if (!matches.every(isUnchanged)) return 'refuses';
+      for (const { signature } of matches) this.#lost.delete(signature);
+      return 'serves';
+    });
+  }
+}
+
+/** The settings of other implementations' policies are not known, so they cannot be compared. */
+function hasForeignRestriction({ route, policies }: LostMatch): boolean {
+  const { foreignPolicies = [] } = policies;
+  return foreignPolicies.some(
+    (one) => one.restriction && one.metadata.namespace === route.metadata.namespace,
+  );
+}
+
+/** The settings of each access policy that targets the rule or its route. */
+function accessOf(
+  { route, ruleName = '' }: Match,
+  { TricksterTrafficPolicy }: Policies,
+): ReadonlySet<string> {
+  const { namespace, name, labels = {} } = route.metadata;
+  const index = accessPoliciesByTarget(TricksterTrafficPolicy);
+  const kind = `${namespace}/${route.kind}`;
+  const selecting = (index.get(kind) ?? []).filter(({ spec }) =>
+    spec.targetSelectors?.some((selector) => selector.kind === route.kind && selects(selector, labels)),
+  );
+  const named = ['', ruleName].flatMap((section) => index.get(`${kind}/${name}/${section}`) ?? []);
+  return new Set([...named, ...selecting].map(settingsOf));
+}
+
+const settingsOf = perObject(({ spec }: TricksterTrafficPolicy) =>
+  JSON.stringify({ ...spec, targetRefs: undefined, targetSelectors: undefined }),
+);
+
+/** By `namespace/kind/name/section`, and for selectors by `namespace/kind`. */
+const accessPoliciesByTarget = perObject((policies: Policies['TricksterTrafficPolicy']) => {
+  const index = new Map<string, TricksterTrafficPolicy[]>();
+  for (const policy of policies.values().filter(restrictsAccess)) {
+    const { namespace } = policy.metadata;
+    const { targetRefs = [], targetSelectors = [] } = policy.spec;
+    for (const { kind, name, sectionName = '' } of targetRefs)
+      appendTo(index, `${namespace}/${kind}/${name}/${sectionName}`, policy);
+    for (const { kind } of targetSelectors) appendTo(index, `${namespace}/${kind}`, policy);
+  }
+  return index;
+});
+
+interface Rule {
+  readonly name?: string;
+  readonly matches?: readonly object[];
+}
+
+const matchesOf = perObject((route: AnyRoute): readonly Match[] => {
+  const { kind, spec } = route;
+  const hostnames = 'hostnames' in spec && spec.hostnames.length > 0 ? spec.hostnames : [''];
+  const rules: readonly Rule[] = spec.rules ?? [];
+  return rules.flatMap(({ name: ruleName, matches = [], ...rest }) => {
+    const behavior = JSON.stringify([{ ...spec, hostnames: undefined, rules: undefined }, rest]);
+    return hostnames.flatMap((hostname) =>
+      (matches.length > 0 ? matches : [{}]).map((match) => {
+        const key = `${kind} ${hostname} ${JSON.stringify(match)}`;
+        return { route, ruleName, hostname, key, signature: key + behavior };
+      }),
+    );
+  });
+});
