@@ -12,8 +12,8 @@ import { compilePattern } from './pattern.js';
 
 /** A number after a letter needs no mark, so that `v[0-9]+` spells out `v1`. */
 const MARKED = /[a-z][\d.]*|\d/gi;
-/** A letter or digit, or a class such as `[Aa]`. */
-const LITERAL = /^(?:[a-z\d]|\[([a-z])\1\])$/i;
+/** A letter, a digit, punctuation that stands for itself, or a class such as `[Aa]`. */
+const LITERAL = /^(?:[\w~%@:,;=!&'-]|\\\W|\[([a-z])\1\])$/i;
 
 export function isExpression({ type, isText }: PathMatch): boolean {
   return type === 'regex' && isText !== true;
@@ -66,8 +66,9 @@ function withProtectedPathMarked(match: PathMatch, path: string): string {
     .join('/');
 }
 
+/** In a segment without a letter or digit, such as `_`, every character is marked. */
 function mark(text: string): string {
-  return text.replace(MARKED, '\n$&');
+  return text.replace(/[a-z\d]/i.test(text) ? MARKED : /./g, '\n$&');
 }
 
 /** The structure of an expression before its first `.*` or `.+`, by segment. */
