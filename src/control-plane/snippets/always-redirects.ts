@@ -1,4 +1,4 @@
-import type { Block, Statement, Template } from '../../shared/ir/snippet.js';
+import type { SnippetProgram, Statement, Template } from '../../shared/ir/snippet.js';
 
 const REDIRECTS: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
 /** The usual ways to write a `rewrite` for every path, such as `^` and `^/(.*)$`. */
@@ -6,9 +6,12 @@ const ANY_PATH = /^\^?\/?(?:(?:\.\*|\(\/?\.\*\))\$?)?$/;
 const SAME_URL_OVER_HTTPS =
   /^https:\/\/\$(?:host|http_host|best_http_host|server_name)\/?\$(?:request_uri|uri|1)(?:\$is_args\$args)?$/;
 
-/** Whether a location forwards no request, because it ends in a redirect. One to the same URL over HTTPS does not count. */
-export function alwaysRedirects({ statements, locations }: Block): boolean {
-  if (locations.length > 0) return false;
+/**
+ * Whether snippets forward no request, because they end in a redirect. One to the same URL over HTTPS does not count. A
+ * server snippet may forward requests from its own locations.
+ */
+export function alwaysRedirects({ route: { statements, locations }, servers }: SnippetProgram): boolean {
+  if (locations.length > 0 || servers.some(({ shared }) => shared !== undefined)) return false;
   for (const statement of statements) {
     const target = targetOf(statement);
     if (target) return !SAME_URL_OVER_HTTPS.test(textOf(target));

@@ -107,7 +107,7 @@ export const nginxSnippets = defineControl({
       role: 'router',
       affectsCache: true,
       protects: () => true,
-      alwaysRedirects: ({ program }) => alwaysRedirects(program.route),
+      alwaysRedirects: ({ program }) => alwaysRedirects(program),
     },
     'server-snippet': {
       title: 'nginx server snippet',

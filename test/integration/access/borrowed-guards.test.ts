@@ -174,7 +174,27 @@ describe('the guards of a rule with a similar path', function () {
     ...at('/docs', 'Exact'),
     filters: [filter('slash', `return new Response('', { status: 301, headers: { location: '/docs/' } });`)],
   });
-  site('slashif', at('/docs', 'Exact'), snippet('if ($http_x_keep = "") { return 301 /docs/; }'));
+  const EXACT = at('/docs', 'Exact');
+  const exactFilter = (name: string, body: string) => site(name, { ...EXACT, filters: [filter(name, body)] });
+  exactFilter('slashquery', `url.pathname = '/docs/'; return Response.redirect(url.href, 301);`);
+  site('again', EXACT, snippet('if ($http_x_again) { return 301 $scheme://$host$request_uri; } deny all;'));
+  site('ask', EXACT, snippet('if ($cookie_session = "") { return 302 $uri?login=1; }'));
+  exactFilter(
+    'againfilter',
+    `return headers.has('x-again') ? Response.redirect(url.href, 301) : new Response('', { status: 403 });`,
+  );
+  exactFilter('askfilter', `return Response.redirect(url.origin + url.pathname + '?login=1', 302);`);
+  exactFilter('askfixed', `return Response.redirect(url.origin + '/docs/?login=1', 302);`);
+  exactFilter('slashonly', `if (url.pathname === '/docs/') return Response.redirect(url.href, 302);`);
+  const DENIED = { ipACL: { allow: ['192.0.2.0/24'] } };
+  const LOCATION = 'location /api { proxy_pass http://api.shop.svc; }';
+  site('moved', {}, { ...DENIED, ...snippet('return 301 /new;') });
+  site('located', {}, { ...DENIED, ...snippet('return 301 /new;', LOCATION) });
+  site(
+    'closed',
+    {},
+    snippet('return 301 /new;', 'location ~* ^/api { deny all; proxy_pass http://api.shop.svc; }'),
+  );
   site('lower', at('/Docs'), snippet('return 301 /docs/;'));
 
   site('limited', {}, { rateLimits: [{ limit: 1, window: '24h' }], requestBody: { maxSize: '1Ki' } });
@@ -279,12 +299,34 @@ describe('the guards of a rule with a similar path', function () {
   });
 
   it('skip the redirect by which they add the final slash that a request has', async () => {
-    for (const name of ['slashfilter', 'slashif']) {
+    for (const name of ['slashfilter', 'slashquery']) {
       expect(await statusesOf(name, ['/docs', '/docs/', '/Docs']), name).to.deep.equal([301, 200, 301]);
       expect((await fixture.send({ host: `${name}.test`, path: '/docs/', method: 'POST' })).status).to.equal(
         301,
       );
     }
+  });
+
+  it('skip the redirect of a filter that adds the final slash and keeps the query', async () => {
+    expect(await statusesOf('slashquery', ['/docs?p=2', '/docs/?p=2'])).to.deep.equal([301, 200]);
+  });
+
+  for (const [name, path, status] of [
+    ['again', '/docs/', 301],
+    ['againfilter', '/docs/', 301],
+    ['ask', '/docs/?login=1', 302],
+    ['askfilter', '/docs/?login=1', 302],
+    ['askfixed', '/docs/?login=1', 302],
+    ['slashonly', '/docs/', 302],
+  ] as const)
+    it(`${name}: send a redirect to the request's own URL that does not add the final slash`, async () => {
+      expect(await statusesOf(name, [path], { 'x-again': '1' })).to.deep.equal([status]);
+    });
+
+  it('include a redirecting snippet beside another control or a location', async () => {
+    for (const name of ['located', 'closed'])
+      expect(await statusesOf(name, ['/api/x', '/api/main.js']), name).to.deep.equal([403, 403]);
+    for (const path of PATHS) expect((await send('moved', path)).status, path).to.be.oneOf([301, 403]);
   });
 
   it('do not include a snippet that only moves content', async () => {

@@ -9,6 +9,7 @@ import { comparePatterns } from '../../../shared/formats/http/location-pattern.j
 import { foldCase } from '../../../shared/formats/http/path-readings.js';
 import { guardNamesOf, hasRedirectingSnippet, withoutLimits } from '../../../shared/ir/borrow-guards.js';
 import type { HttpRule } from '../../../shared/ir/http.js';
+import { controlsOf } from '../../../shared/ir/request-order.js';
 import { lazy } from '../../../shared/util/lazy.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 import { type Candidate, matchesDecodedPath, mayGuard } from './candidate.js';
@@ -47,9 +48,10 @@ export class SimilarPaths<R> {
     const common = rules
       .map(guardNamesOf)
       .reduce((shared, own) => shared.filter((guard) => own.includes(guard)));
-    const stricter = guarding.filter(
-      (rule) => guardNamesOf(rule).length > common.length && !movesContent(rule),
-    );
+    const stricter = guarding.filter((rule) => {
+      const added = guardNamesOf(rule).filter((guard) => !common.includes(guard));
+      return added.length > 0 && !onlyMovesContent(rule, added);
+    });
     return stricter.length > 0 ? new SimilarPaths(groups, new Set(stricter)) : undefined;
   }
 
@@ -66,13 +68,20 @@ export class SimilarPaths<R> {
 
 /** A redirect, by a filter or a snippet, protects its paths only if it leads to their HTTPS form, where a login may apply. */
 function movesContent(rule: HttpRule): boolean {
-  return (
-    hasRedirectingSnippet(rule) ||
-    rule.filters.some(
-      (one) =>
-        one.type === 'redirect' &&
-        (one.path !== undefined || one.hostname !== undefined || one.scheme !== 'https'),
-    )
+  return hasRedirectingSnippet(rule) || hasMovingFilter(rule);
+}
+
+/** @param guards those that another rule of the host lacks. */
+function onlyMovesContent(rule: HttpRule, guards: readonly string[]): boolean {
+  const redirects = controlsOf(rule.steps ?? []).filter((step) => step.alwaysRedirects === true);
+  return hasMovingFilter(rule) || guards.every((guard) => redirects.some(({ key }) => key === guard));
+}
+
+function hasMovingFilter({ filters }: HttpRule): boolean {
+  return filters.some(
+    (one) =>
+      one.type === 'redirect' &&
+      (one.path !== undefined || one.hostname !== undefined || one.scheme !== 'https'),
   );
 }
 

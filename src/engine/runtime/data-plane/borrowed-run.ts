@@ -34,6 +34,7 @@ import { SNIPPET_RUN, SnippetRun } from '../../scripting/snippets/snippet-state.
 const BORROWED_RUN = new Slot<BorrowedRun>();
 
 const TARGET_PARTS = ['method', 'authority', 'path', 'query'] as const;
+type Response = Parameters<PipelineExchange['sendResponse']>;
 type Target = Record<(typeof TARGET_PARTS)[number], string>;
 
 /** Runs the borrowed steps of one request, and keeps their edits apart from it. */
@@ -46,7 +47,8 @@ export class BorrowedRun {
   /** The values of each header that a step has changed. */
   readonly #headers = new Map<string, readonly string[]>();
   #target: Partial<Target> | undefined = undefined;
-  #loop: 'impossible' | 'possible' | 'skipped' = 'impossible';
+  /** Collects the response of a step instead of sending it. */
+  #held: Response[] | undefined = undefined;
 
   private constructor(exchange: PipelineExchange) {
     this.#exchange = exchange;
@@ -56,8 +58,8 @@ export class BorrowedRun {
       {
         isBorrowed: true,
         matchingRule: () => undefined,
-        sendResponse: (...response: Parameters<PipelineExchange['sendResponse']>) => {
-          if (this.#loop === 'possible' && redirectsToItself(response[0], exchange)) this.#loop = 'skipped';
+        sendResponse: (...response: Response) => {
+          if (this.#held) this.#held.push(response);
           else exchange.sendResponse(...response);
         },
       },
@@ -86,24 +88,42 @@ export class BorrowedRun {
    * Runs a filter or snippet on a copy of the request. Every response that it sends counts as a refusal.
    *
    * @param backends those of the script's own rule, among which it may choose.
-   * @param hasAddedSlash whether the path is an `Exact` path of that rule with a final slash. The script may then be the
-   *   one that adds the slash, so its redirect to the request's own URL is skipped.
    */
-  runScript(step: RequestStep, backends?: RuleEntry['backends'], hasAddedSlash = false): StepOutcome {
-    this.#loop = hasAddedSlash ? 'possible' : 'impossible';
-    const outcome = this.#run(
-      step,
-      this.#copy(),
-      this.#rule && backends ? { ...this.#rule, backends } : this.#rule,
-    );
-    return this.#endScript() ? CONTINUE : outcome;
+  runScript(step: RequestStep, backends?: RuleEntry['backends'], request = this.#copy()): StepOutcome {
+    return this.#run(step, request, this.#rule && backends ? { ...this.#rule, backends } : this.#rule);
   }
 
-  /** Returns whether a redirect was skipped. */
-  #endScript(): boolean {
-    const isSkipped = this.#loop === 'skipped';
-    this.#loop = 'impossible';
-    return isSkipped;
+  /**
+   * Runs a filter for an `Exact` path of its rule with a final slash. A redirect to the request's own URL is skipped only
+   * if the filter adds that slash: it must redirect the path without the slash there too, with and without the query.
+   */
+  runWithAddedSlash(step: RequestStep, backends: RuleEntry['backends']): StepOutcome {
+    const exchange = this.#exchange;
+    const { outcome, response } = this.#hold(step, backends, this.#copy());
+    if (!response) return outcome;
+    const [path, query] = partsOf(exchange.originalPath);
+    let isSkipped = redirectsTo(path + query, response[0], exchange);
+    for (const search of new Set([query, ''])) {
+      if (!isSkipped) break;
+      const request = Object.assign(this.#copy(), { path: path.slice(0, -1) + search });
+      const trial = this.#hold(step, backends, request);
+      // A filter that fails has already ended the request.
+      if (!trial.response && trial.outcome !== CONTINUE) return trial.outcome;
+      isSkipped = trial.response !== undefined && redirectsTo(path + search, trial.response[0], exchange);
+    }
+    if (isSkipped) return CONTINUE;
+    exchange.sendResponse(...response);
+    return outcome;
+  }
+
+  #hold(step: RequestStep, backends: RuleEntry['backends'], request: RequestHead) {
+    const held: Response[] = (this.#held = []);
+    try {
+      const outcome = this.runScript(step, backends, request);
+      return { outcome, response: held.at(0) };
+    } finally {
+      this.#held = undefined;
+    }
   }
 
   withHeaderEdits(request: Snapshot): Snapshot {
@@ -209,12 +229,13 @@ function withIdentityOf(earlier: Caller | undefined, caller: Caller | undefined)
 }
 
 /** A redirect that sets a cookie or changes the method does not loop, and may be how a script refuses a request. */
-function redirectsToItself(
+function redirectsTo(
+  target: string,
   { status, fields }: ResponseHead,
-  { client, originalPath, request }: PipelineExchange,
+  { client, request }: PipelineExchange,
 ): boolean {
   if (!isRedirect(status) || fields.has('set-cookie') || !['GET', 'HEAD'].includes(request.method))
     return false;
-  const own = `${client.scheme}://${client.authority}${originalPath}`;
-  return [own, originalPath].includes(fields.get('location') ?? '');
+  const own = `${client.scheme}://${client.authority}${target}`;
+  return [own, target].includes(fields.get('location') ?? '');
 }

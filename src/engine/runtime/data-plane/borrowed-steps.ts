@@ -1,7 +1,7 @@
 /** Compiles the guards that a request takes over from a rule with a similar path, so that they run in its `BorrowedRun`. */
 import type { HttpFilter } from '../../../shared/ir/http-filter.js';
 import type { HttpRule } from '../../../shared/ir/http.js';
-import type { RuleControl } from '../../../shared/ir/request-order.js';
+import { isTricksterFilter, type RuleControl } from '../../../shared/ir/request-order.js';
 import { perObject } from '../../../shared/util/lazy.js';
 import { overriding } from '../../../shared/util/overriding.js';
 import type { CompiledControl } from '../../pipeline/access/compiled-control.js';
@@ -90,9 +90,9 @@ function borrowedSlot(slot: ControlSlot, { step, backends, matches }: BorrowedCo
   const withSlash = matches.flatMap(({ path }) => (path.type === 'exact' ? `${path.value}/` : []));
   const run: RequestStep['run'] = (exchange) => {
     const borrowed = BorrowedRun.of(exchange);
-    return isScript(step)
-      ? borrowed.runScript(slot, backends, withSlash.includes(partsOf(exchange.originalPath)[0]))
-      : borrowed.run(slot);
+    if (isTricksterFilter(step) && withSlash.includes(partsOf(exchange.originalPath)[0]))
+      return borrowed.runWithAddedSlash(slot, backends);
+    return isScript(step) ? borrowed.runScript(slot, backends) : borrowed.run(slot);
   };
   return overriding(slot, { run });
 }
