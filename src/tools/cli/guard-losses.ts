@@ -15,8 +15,13 @@ export class GuardLosses {
     this.#controls = new Map(Iterator.from(controls).map((control) => [control.key, control]));
   }
 
-  of({ outcome, own: { rule: own }, guarded: { rule: guarded } }: PatternOverlap): readonly string[] {
-    if (mayGuardByRedirect(guarded)) return hasRedirectingSnippet(own) ? [] : ['redirect'];
+  of({
+    outcome,
+    own: { rule: own },
+    guarded: { rule: guarded },
+    isGuarded,
+  }: PatternOverlap): readonly string[] {
+    if (mayGuardByRedirect(guarded) && !isGuarded) return hasRedirectingSnippet(own) ? [] : ['redirect'];
     const rewrites = this.#mayGuardByRewrite(guarded, own) ? ['rewrites'] : [];
     if (outcome === 'spelling') return rewrites;
     const applied = [...guardNamesOf(own), ...guardNamesOf(withoutLimits(guarded))];

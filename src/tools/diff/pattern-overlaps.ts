@@ -27,13 +27,15 @@ export interface PatternOverlap {
    * - `exception`: the guards do not apply
    * - `refused`: they cannot apply, so requests get 400
    * - `covered`: the access controls apply to a regular expression's requests, but the limits do not
-   * - `spelling`: another rule serves the path in upper case
+   * - `spelling`: another rule serves the path in another case, or with a final slash
    */
   readonly outcome: 'exception' | 'refused' | 'covered' | 'spelling';
   /** The match that routes the request. */
   readonly own: Match['source'];
   readonly guarded: Match['source'];
   readonly example: string;
+  /** Whether the example must pass guards of the other rule. */
+  readonly isGuarded: boolean;
 }
 
 /** @param checksSpellings whether to report the other spellings of a rule's paths too. */
@@ -78,7 +80,9 @@ function overlapsOf(own: Match, guarded: readonly Match[], tables: Tables): read
       examplesOf(own.source.match.path, other.source.match.path, ends).flatMap((example) => {
         const request = requestFor(example, [own.source.match, other.source.match]);
         const outcome = tables.paths.match(request) === own && outcomeOf(request, own, other, tables);
-        return outcome ? { outcome, own: own.source, guarded: other.source, example } : [];
+        if (!outcome) return [];
+        const isGuarded = isGuardedBy(other, request, own, tables);
+        return { outcome, own: own.source, guarded: other.source, example, isGuarded };
       }),
     );
 }
@@ -95,12 +99,29 @@ function outcomeOf(
   return rule && !neverForwards(rule) && !side.withGuardsOf(own.rule, [rule]) ? 'refused' : 'covered';
 }
 
-function spellingOverlapsOf({ rule, source }: Match, { paths }: Tables): readonly PatternOverlap[] {
-  const { path } = source.match;
-  const example = (isExpression(path) ? (samplesOf(path.value)[0] ?? '') : path.value).toUpperCase();
-  const own = paths.match(requestFor(example || '/', [source.match]));
-  const isOtherRule = /[A-Z]/.test(example) && own && own.rule !== rule && !neverForwards(own.rule);
-  return isOtherRule ? [{ outcome: 'spelling', own: own.source, guarded: source, example }] : [];
+function isGuardedBy(other: Match, request: PlainRequestHead, own: Match, { similar }: Tables): boolean {
+  return similar?.match(request, own).guards.some(({ rule }) => rule === other.rule) === true;
+}
+
+function spellingOverlapsOf(guarded: Match, tables: Tables): readonly PatternOverlap[] {
+  const { rule, source } = guarded;
+  return otherSpellingsOf(source.match.path).flatMap((example) => {
+    const request = requestFor(example, [source.match]);
+    const own = tables.paths.match(request);
+    if (!own || own.rule === rule || neverForwards(own.rule)) return [];
+    const isGuarded = isGuardedBy(guarded, request, own, tables);
+    return { outcome: 'spelling', own: own.source, guarded: source, example, isGuarded };
+  });
+}
+
+/** A path that differs only in its last letter still matches the rules of the segments above it. */
+function otherSpellingsOf(match: PathMatch): readonly string[] {
+  const path = isExpression(match) ? (samplesOf(match.value)[0] ?? '') : match.value;
+  const withLastToggled = path.replace(/[a-z](?=[^a-z]*$)/i, (letter) =>
+    letter === letter.toLowerCase() ? letter.toUpperCase() : letter.toLowerCase(),
+  );
+  const withSlash = match.type === 'exact' && !path.endsWith('/') ? [`${path}/`] : [];
+  return [path.toUpperCase(), withLastToggled, ...withSlash].filter((one) => one !== path);
 }
 
 /** Whether a reader could miss that the expression takes requests of `other`. */

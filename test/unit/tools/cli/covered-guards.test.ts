@@ -92,6 +92,20 @@ describe('validate, with a regular expression beside a guarded prefix', () => {
     externalAuth: { ...AUTH.externalAuth, http: { allowedResponseHeaders: ['X-User'] } },
   };
   const DENIAL = { nginx: { locationSnippet: 'if ($cookie_a = "") { rewrite ^ /denied last; }' } };
+  for (const [lost, policy] of [
+    ['rewrites', DENIAL],
+    ['redirect', { nginx: { locationSnippet: 'return 302 /login;' } }],
+  ] as const)
+    for (const [type, other, example] of [
+      ['PathPrefix', '/api', '/api/admiN'],
+      ['Exact', '/api/admin/', '/api/admin/'],
+    ] as const)
+      it(`notes the lost ${lost} for ${example} on a host without a rule for /`, () => {
+        const rules = [{ name: 'admin', ...rule(type, '/api/admin') }, rule('PathPrefix', other)];
+        const notes = notesOf(validate(rules, policy));
+        expect(notes).to.deep.equal([`does not apply its ${lost} to paths such as ${example}`]);
+      });
+
   const STRIPPING = { nginx: { locationSnippet: 'rewrite ^/admin/(.*)$ /$1 break;' } };
   for (const [title, policy, filters, own, notes] of [
     ['a limit', LIMIT, [], [], ['limits to paths such as /admin/x.php']],
@@ -112,6 +126,13 @@ describe('validate, with a regular expression beside a guarded prefix', () => {
       ['redirect to paths such as /admin/x.php', 'redirect to paths such as /ADMIN'],
     ],
     ['a rewrite that strips the prefix', STRIPPING, [], [], []],
+    [
+      'a redirect beside an address list',
+      { ipACL: { allow: ['192.0.2.0/24'] }, nginx: { locationSnippet: 'return 302 /login;' } },
+      [],
+      [],
+      [],
+    ],
   ] as const)
     it(`notes what other rules do not take over of ${title}`, () => {
       const rules = [
