@@ -89,6 +89,11 @@ describe('the guards of a rule with a similar path', function () {
       ),
     ],
   });
+  site('added', ...SETTERS.modifier, {
+    filters: [
+      { type: 'RequestHeaderModifier', requestHeaderModifier: { add: [{ name: 'X-Key', value: 'own' }] } },
+    ],
+  });
   site('twice', { filters: [AUTH] }, undefined, { filters: [AUTH] });
   site('own', { filters: [setKey] }, undefined, { filters: [setting('X-Key', 'own')] });
   site(
@@ -175,7 +180,9 @@ describe('the guards of a rule with a similar path', function () {
     filters: [filter('slash', `return new Response('', { status: 301, headers: { location: '/docs/' } });`)],
   });
   const EXACT = at('/docs', 'Exact');
-  const exactFilter = (name: string, body: string) => site(name, { ...EXACT, filters: [filter(name, body)] });
+  const exactFilter = (name: string, body: string): void => {
+    site(name, { ...EXACT, filters: [filter(name, body)] });
+  };
   exactFilter('slashquery', `url.pathname = '/docs/'; return Response.redirect(url.href, 301);`);
   site('again', EXACT, snippet('if ($http_x_again) { return 301 $scheme://$host$request_uri; } deny all;'));
   site('ask', EXACT, snippet('if ($cookie_session = "") { return 302 $uri?login=1; }'));
@@ -232,6 +239,13 @@ describe('the guards of a rule with a similar path', function () {
     for (const path of PATHS)
       expect((await send('twice', path, passwordOf('ann'))).body).to.equal(`app ${path} secret`);
     expect((await send('shared', '/api/main.js', passwordOf('ann'))).body).to.equal('app /api/main.js ann');
+  });
+
+  it("leave the value that the request's own rule adds, but not the client's", async () => {
+    for (const path of PATHS) {
+      for (const headers of [{}, { x_key: 'forged' }, { 'x-key': 'forged' }])
+        expect((await send('added', path, headers)).body).to.equal(`app ${path} own`);
+    }
   });
 
   for (const name of ['label', 'both', 'split', 'fallback', 'rerouted', 'server'])

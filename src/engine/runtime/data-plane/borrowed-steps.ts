@@ -7,6 +7,7 @@ import { overriding } from '../../../shared/util/overriding.js';
 import type { CompiledControl } from '../../pipeline/access/compiled-control.js';
 import type { ControlSlot, ControlSlots } from '../../pipeline/access/control-slot.js';
 import type { RequestStep, RuleEntry } from '../../pipeline/exchange/exchange.js';
+import { Slot } from '../../pipeline/exchange/slot.js';
 import { CONTINUE } from '../../pipeline/exchange/steps/step-outcome.js';
 import { partsOf } from '../../pipeline/exchange/steps/request-edits.js';
 import type { FilterServices } from '../../pipeline/filters/compile-filters.js';
@@ -70,14 +71,38 @@ export const REMOVE_PROXY_HEADERS: RequestStep = {
     }),
 };
 
-/** Does the same for the headers that the other rule's modifiers and rewrites would set or remove. */
-export function headerRemoval(names: readonly string[]): RequestStep {
-  return {
-    run: ({ request }) => {
-      for (const name of names) removeClientHeader(request.fields, name);
+/**
+ * Does the same for the headers that the other rule's modifiers and rewrites would set or remove. The lines that `steps` add
+ * after the client's stay.
+ */
+export function withHeaderRemoval(
+  steps: readonly RequestStep[],
+  names: readonly string[],
+): readonly RequestStep[] {
+  const received = new Slot<readonly (readonly string[])[]>();
+  const remember: RequestStep = {
+    run: (exchange) => {
+      received.set(
+        exchange,
+        names.map((name) => [...exchange.request.fields.getAll(name)]),
+      );
       return CONTINUE;
     },
   };
+  const remove: RequestStep = {
+    run: (exchange) => {
+      const { fields } = exchange.request;
+      for (const [index, name] of names.entries()) {
+        const before = received.get(exchange)?.[index];
+        const values = fields.getAll(name);
+        const added = before?.every((value, at) => values[at] === value) ? values.slice(before.length) : [];
+        removeClientHeader(fields, name);
+        if (!fields.has(name)) for (const value of added) fields.add(name, value);
+      }
+      return CONTINUE;
+    },
+  };
+  return [remember, ...steps, remove];
 }
 
 /** Filters, snippets and the other controls that both check and edit. They are synchronous. */

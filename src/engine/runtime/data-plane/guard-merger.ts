@@ -13,10 +13,10 @@ import type { Candidate } from '../../pipeline/routing/candidate.js';
 import type { GuardMerger } from '../../pipeline/routing/guard-readings.js';
 import {
   type BorrowedControl,
-  headerRemoval,
   REMOVE_PROXY_HEADERS,
   withBorrowedControls,
   withBorrowedFilters,
+  withHeaderRemoval,
 } from './borrowed-steps.js';
 import { guardsOf } from './rule-compiler.js';
 
@@ -48,7 +48,7 @@ export function guardMerger(
       headersReplacedBy(other, found.source.rule, (key) => controlOf(key)?.replacedHeaders),
     );
     if (!entry || replaced.length === 0) return { entry, inputs };
-    return { entry: { ...entry, requestSteps: [...entry.requestSteps, headerRemoval(replaced)] }, inputs };
+    return { entry: { ...entry, requestSteps: withHeaderRemoval(entry.requestSteps, replaced) }, inputs };
   };
   // A regular expression can take all requests of a guarded prefix, so the usual case of one other rule is compiled once.
   const mergedWith = perObject((_entry: RuleEntry) => new WeakMap<HttpRule, Merge>());
