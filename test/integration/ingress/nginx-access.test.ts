@@ -53,12 +53,39 @@ describeOverProtocols('basic authentication and satisfy annotations of ingress-n
   });
   fixture.ingress('staff', PASSWORD, { host: 'scripts.test', paths: { '/staff': 'Prefix' } });
 
+  const TRACE = 'if ($request_method = TRACE) { return 405; }';
+  const SNIPPETS = [
+    ['/Docs', 'Prefix', 'rewrite (?i)^/docs(.*)$ /docs$1 permanent;', '/docs/a', 200],
+    ['/a', 'Exact', 'rewrite ^(.+)$ $1/ permanent;', '/a/', 200],
+    ['/b', 'Exact', 'rewrite ^/b /b/home redirect;', '/b/', 200],
+    ['/c', 'Exact', 'if ($request_method = GET) { return 301 /c/; }', '/c/?p=2', 200],
+    ['/d', 'Exact', 'if ($arg_old) { return 301 /new; } deny all;', '/d/', 403],
+    ['/e', 'Prefix', 'if ($arg_old) { return 301 /new; } if ($arg_key != a) { return 403; }', '/E', 403],
+    ['/f', 'Prefix', 'if ($cookie_session = "") { return 302 /login; }', '/%66', 302],
+  ] as const;
+  for (const [index, [path, type, text]] of SNIPPETS.entries())
+    fixture.ingress(`snippet${index}`, JSON.stringify({ 'configuration-snippet': `${TRACE} ${text}` }), {
+      host: 'site.test',
+      paths: { [path]: type },
+    });
+  fixture.ingress(
+    'moved',
+    '{whitelist-source-range: 192.0.2.0/24, configuration-snippet: "return 301 /new;"}',
+    { host: 'site.test', paths: { '/moved': 'Prefix' } },
+  );
+
   before(() => fixture.start());
   after(() => fixture.stop());
 
   it('require the password for an exact path with a final slash', async () => {
     expect((await site.sendRequest('/metrics/')).status).to.equal(401);
     expect((await site.sendRequest('/metrics/a')).status).to.equal(200);
+  });
+
+  it('include a redirecting snippet in another case or with a final slash only if it restricts access', async () => {
+    for (const [, , text, path, status] of SNIPPETS)
+      expect((await site.sendRequest(path)).status, text).to.equal(status);
+    expect((await site.sendRequest('/Moved')).status).to.equal(403);
   });
 
   it('let a longer regular expression replace a protected path, as in nginx', async () => {
