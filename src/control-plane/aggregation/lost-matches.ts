@@ -2,15 +2,17 @@
  * Renaming a route, or moving a rule to another route, takes two objects. While the new route waits, the requests that the
  * old one has lost would go to a broader route, without their access policies.
  *
- * A waiting route therefore refuses its requests if it has a match that another route has just lost. It is served at once
- * only if that serves nothing new: each of its rules was served a moment ago, with no access policy that it lacks now.
+ * A waiting route therefore refuses its requests if a protected match of its hostname was lost. It is served at once only
+ * if that serves nothing new: each of its rules existed a moment ago, with no access policy that it lacks now.
  */
 import { appendTo } from '../../shared/util/collections/collections.js';
 import { perObject } from '../../shared/util/lazy.js';
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
+import { requiredPoliciesOf } from '../apis/ingress/required-policies-annotation.js';
 import type { TricksterTrafficPolicy } from '../apis/policy/traffic/trickster-traffic-policy.js';
 import { restrictsAccess } from '../graph/checks/trickster-traffic-policy.js';
 import type { AnyRoute } from '../graph/nodes/kind-resolver.js';
+import { hostnameChain } from '../graph/references/hostname.js';
 import { selects } from '../graph/references/label-selector.js';
 
 type Policies = Pick<ClusterSnapshot, 'TricksterTrafficPolicy' | 'foreignPolicies'>;
@@ -20,9 +22,11 @@ interface Match {
   readonly route: AnyRoute;
   readonly ruleName: string | undefined;
   readonly hostname: string;
-  /** The hostname and the match. */
+  /** Whether the rule has a filter that can refuse, or its route requires a policy. */
+  readonly hasGuard: boolean;
+  /** The parents, the hostname and the match. */
   readonly key: string;
-  /** The key, the parents, and everything else of the rule except its name. */
+  /** The key, and everything else of the rule except its name. */
   readonly signature: string;
 }
 
@@ -30,6 +34,12 @@ interface LostMatch extends Match {
   /** Those of the moment before the loss. */
   readonly policies: Policies;
   readonly lostAtMs: number;
+}
+
+export interface WaitingRoute {
+  readonly route: AnyRoute;
+  /** Earlier losses have nothing to do with it. */
+  readonly sinceMs: number;
 }
 
 export type Verdict = 'serves' | 'refuses' | 'waits';
@@ -65,29 +75,46 @@ export class LostMatches {
   }
 
   /** Returns a verdict for each waiting route of the namespace. A route that serves takes its matches back. */
-  judge(waiting: readonly AnyRoute[], policies: Policies): readonly Verdict[] {
-    const lostKeys = new Set(this.#lost.values().map(({ key }) => key));
-    const heldKeys = new Set(waiting.flatMap(matchesOf).map(({ key }) => key));
-    // A route that is served now would get the requests of a protected match that no waiting route refuses.
-    const exposed = new Set(
-      this.#lost
-        .values()
-        .filter((lost) => !heldKeys.has(lost.key) && accessOf(lost, lost.policies).size > 0)
-        .map(({ hostname }) => hostname),
-    );
-    const isUnchanged = (match: Match): boolean => {
-      const lost = this.#lost.get(match.signature);
-      if (!lost || exposed.has(match.hostname) || hasForeignRestriction(lost)) return false;
-      return accessOf(lost, lost.policies).isSubsetOf(accessOf(match, policies));
-    };
-    return waiting.map((route) => {
+  judge(waiting: readonly WaitingRoute[], policies: Policies): readonly Verdict[] {
+    const held = new Set(waiting.flatMap(({ route }) => matchesOf(route)).map(({ key }) => key));
+    const protectedMatches = [...this.#lost.values()].filter(isProtected);
+    const protectedLostAt = latestLosses(protectedMatches);
+    // A route that is served now could get the requests of a protected match that no waiting route refuses.
+    const unheldLostAt = latestLosses(protectedMatches.filter(({ key }) => !held.has(key)));
+    return waiting.map(({ route, sinceMs }) => {
       const matches = matchesOf(route);
-      if (!matches.some(({ key }) => lostKeys.has(key))) return 'waits';
-      if (!matches.every(isUnchanged)) return 'refuses';
+      const isUnchanged = (match: Match): boolean => {
+        const lost = this.#lost.get(match.signature);
+        if (!lost || lost.lostAtMs < sinceMs || hasForeignRestriction(lost)) return false;
+        return (
+          unheldLostAt(match) < sinceMs && accessOf(lost, lost.policies).isSubsetOf(accessOf(match, policies))
+        );
+      };
+      if (matches.length === 0 || !matches.every(isUnchanged))
+        return matches.some((match) => protectedLostAt(match) >= sinceMs) ? 'refuses' : 'waits';
       for (const { signature } of matches) this.#lost.delete(signature);
       return 'serves';
     });
   }
+}
+
+/** Returns when the latest of these matches with an overlapping hostname was lost. They are given oldest first. */
+function latestLosses(matches: readonly LostMatch[]): (match: Match) => number {
+  const exact = new Map(matches.map(({ hostname, lostAtMs }) => [hostname, lostAtMs]));
+  const below = new Map(
+    matches.flatMap(({ hostname, lostAtMs }) =>
+      hostnameChain(hostname).map((one) => [one, lostAtMs] as const),
+    ),
+  );
+  return ({ hostname }) =>
+    Math.max(
+      below.get(hostname) ?? -Infinity,
+      ...hostnameChain(hostname).flatMap((one) => exact.get(one) ?? []),
+    );
+}
+
+function isProtected(lost: LostMatch): boolean {
+  return lost.hasGuard || accessOf(lost, lost.policies).size > 0 || hasForeignRestriction(lost);
 }
 
 /** The settings of other implementations' policies are not known, so they cannot be compared. */
@@ -133,18 +160,24 @@ const accessPoliciesByTarget = perObject((policies: Policies['TricksterTrafficPo
 interface Rule {
   readonly name?: string;
   readonly matches?: readonly object[];
+  readonly filters?: readonly { readonly type: unknown }[];
 }
 
 const matchesOf = perObject((route: AnyRoute): readonly Match[] => {
   const { kind, spec } = route;
   const hostnames = 'hostnames' in spec && spec.hostnames.length > 0 ? spec.hostnames : [''];
+  const parents = JSON.stringify({ ...spec, hostnames: undefined, rules: undefined });
+  const requiresPolicy = requiredPoliciesOf(route.metadata) !== undefined;
   const rules: readonly Rule[] = spec.rules ?? [];
   return rules.flatMap(({ name: ruleName, matches = [], ...rest }) => {
-    const behavior = JSON.stringify([{ ...spec, hostnames: undefined, rules: undefined }, rest]);
+    const behavior = JSON.stringify([requiresPolicy, rest]);
+    const hasGuard =
+      requiresPolicy ||
+      (rest.filters ?? []).some(({ type }) => type === 'ExternalAuth' || type === 'ExtensionRef');
     return hostnames.flatMap((hostname) =>
       (matches.length > 0 ? matches : [{}]).map((match) => {
-        const key = `${kind} ${hostname} ${JSON.stringify(match)}`;
-        return { route, ruleName, hostname, key, signature: key + behavior };
+        const key = `${kind} ${parents} ${hostname} ${JSON.stringify(match)}`;
+        return { route, ruleName, hostname, hasGuard, key, signature: key + behavior };
       }),
     );
   });

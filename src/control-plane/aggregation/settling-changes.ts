@@ -196,7 +196,10 @@ export class SettlingChanges {
       const waiting = [...changes.values()].filter((one) => one.type === 'new route');
       if (waiting.length === 0) continue;
       const verdicts = lost.judge(
-        waiting.map(({ object }) => object),
+        waiting.map(({ object, dueMs }) => ({
+          route: object,
+          sinceMs: dueMs - this.#maxWaitMs - this.#settleMs,
+        })),
         policies(),
       );
       for (const [index, change] of waiting.entries()) {

@@ -19,7 +19,7 @@ describe('a change of several objects, while new routes wait for their policies'
       parentRefs: [{ name: 'gw' }],
       hostnames: ['shop.test'],
       rules: rules.map((rule) => ({
-        name: rule,
+        name: rule.replace('/', '-'),
         matches: [{ path: { value: rule === 'all' ? '/' : `/${rule}` } }],
         backendRefs: [{ name: service, port: 80 }],
       })),
@@ -60,7 +60,7 @@ describe('a change of several objects, while new routes wait for their policies'
     ],
     'a renamed route with a further rule waits, whatever policies it has': [
       [[route('a', ['all'])], '200 200'],
-      [[route('b', ['all', 'admin']), policy('broad', 'b', ALLOW)], '500 500'],
+      [[route('b', ['all', 'admin']), policy('broad', 'b', ALLOW)], '404 404'],
     ],
     'a renamed route waits for each access policy that it had': [
       [[route('a', ['all']), policy('p', 'a'), policy('broad', 'a', ALLOW)], '403 403'],
@@ -86,6 +86,14 @@ describe('a change of several objects, while new routes wait for their policies'
       [[route('b', ['all']), route('c', ['admin'])], '200 500'],
       [[route('b', ['all']), route('c', ['admin']), policy('q', 'c')], '200 403'],
     ],
+    'replacing a protected route by one with other matches refuses their requests': [
+      [[route('w', ['all']), route('a', ['admin/users']), policy('p', 'a')], '200 200'],
+      [[route('w', ['all']), route('b', ['admin'])], '200 500'],
+    ],
+    'replacing an open route leaves the requests of its neighbor alone': [
+      [[route('w', ['all']), route('a', ['old'])], '200 200'],
+      [[route('w', ['all']), route('b', ['old', 'admin'])], '200 200'],
+    ],
     'moving an open rule serves it as soon as its new route exists': [
       [[route('a', ['api', 'admin'])], '404 200'],
       [[route('a', ['api'])], '404 404'],
@@ -99,7 +107,7 @@ describe('a change of several objects, while new routes wait for their policies'
     'a route that returns with another backend waits': [
       [[route('a', ['all'])], '200 200'],
       [[], '404 404'],
-      [[route('a', ['all'], 'other')], '500 500'],
+      [[route('a', ['all'], 'other')], '404 404'],
     ],
     'a new route waits beside an edit of its neighbor': [
       [[route('a', ['api'])], '404 404'],

@@ -143,13 +143,13 @@ describe('the settle time', () => {
   );
 
   it(
-    'says why a route that replaces another refuses requests, and serves it after the wait',
+    'says why a route that replaces a protected one refuses requests, and serves it after the wait',
     scenario(false, async (stage) => {
-      const { api, simulation, gateway, open } = stage;
+      const { api, simulation, gateway, guarded } = stage;
       const successor = await simulation.teams.addRoute(SHOP, gateway, 'open');
-      const hostnames = [open, successor].map(({ name }) => `${name}.${gateway.name}.test`);
+      const hostnames = [guarded, successor].map(({ name }) => `${name}.${gateway.name}.test`);
       await simulation.teams.apply('HTTPRoute', SHOP, successor.name, { spec: { hostnames } });
-      await simulation.teams.deleteRoute(open);
+      await simulation.teams.deleteRoute(guarded);
       expect(await watch(stage, [successor], 1_900)).to.deep.equal([['closed']]);
       expect(JSON.stringify([...stage.replica.served.routes])).to.contain('kubernetes.settle_time');
       expect(await acceptedOf(api, successor)).to.include({ status: 'Unknown', reason: 'Pending' });

@@ -21,8 +21,8 @@ import { RESTORED_LINE } from '../../conflicts/host-record.js';
 type Policy = TricksterTrafficPolicy & KubernetesObject;
 type Policies = ClusterSnapshot['TricksterTrafficPolicy'];
 
-const POLICY_LINES = /^(policy|awaited) (\S+\/\S+) (\S+) (all|http)$/gm;
-const AWAITED_LINES = /^(awaited) (\S+\/\S+) (\S+) (all|http)$/gm;
+const POLICY_LINES = /^(policy|awaited) ([^\s/]+\/\S+) (\S+) (all|http)$/gm;
+const AWAITED_LINES = /^(awaited) ([^\s/]+\/\S+) (\S+) (all|http)$/gm;
 
 /** Adds a policy that fails closed for each one that a restore has not brought back. */
 export class AwaitedPolicies {
