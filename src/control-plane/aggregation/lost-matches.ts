@@ -17,14 +17,14 @@ import { selects } from '../graph/references/label-selector.js';
 
 type Policies = Pick<ClusterSnapshot, 'TricksterTrafficPolicy' | 'foreignPolicies'>;
 
-/** One match of a rule, for one hostname. */
+/** One match of a rule, for one parent and hostname. */
 interface Match {
   readonly route: AnyRoute;
   readonly ruleName: string | undefined;
   readonly hostname: string;
   /** Whether the rule has a filter that can refuse, or its route requires a policy. */
   readonly hasGuard: boolean;
-  /** The parents, the hostname and the match. */
+  /** The parent, the hostname and the match. */
   readonly key: string;
   /** The key, and everything else of the rule except its name. */
   readonly signature: string;
@@ -38,7 +38,7 @@ interface LostMatch extends Match {
 
 export interface WaitingRoute {
   readonly route: AnyRoute;
-  /** Earlier losses have nothing to do with it. */
+  /** Of earlier losses, only a protected match that the route has too concerns it. */
   readonly sinceMs: number;
 }
 
@@ -78,6 +78,7 @@ export class LostMatches {
   judge(waiting: readonly WaitingRoute[], policies: Policies): readonly Verdict[] {
     const held = new Set(waiting.flatMap(({ route }) => matchesOf(route)).map(({ key }) => key));
     const protectedMatches = [...this.#lost.values()].filter(isProtected);
+    const protectedKeys = new Set(protectedMatches.map(({ key }) => key));
     const protectedLostAt = latestLosses(protectedMatches);
     // A route that is served now could get the requests of a protected match that no waiting route refuses.
     const unheldLostAt = latestLosses(protectedMatches.filter(({ key }) => !held.has(key)));
@@ -91,7 +92,9 @@ export class LostMatches {
         );
       };
       if (matches.length === 0 || !matches.every(isUnchanged))
-        return matches.some((match) => protectedLostAt(match) >= sinceMs) ? 'refuses' : 'waits';
+        return matches.some((match) => protectedKeys.has(match.key) || protectedLostAt(match) >= sinceMs)
+          ? 'refuses'
+          : 'waits';
       for (const { signature } of matches) this.#lost.delete(signature);
       return 'serves';
     });
@@ -157,28 +160,42 @@ const accessPoliciesByTarget = perObject((policies: Policies['TricksterTrafficPo
   return index;
 });
 
-interface Rule {
+interface Filtered {
+  readonly filters?: readonly { readonly type: unknown }[];
+}
+
+interface Rule extends Filtered {
   readonly name?: string;
   readonly matches?: readonly object[];
-  readonly filters?: readonly { readonly type: unknown }[];
+  readonly backendRefs?: readonly (Filtered & { readonly name: string })[];
 }
 
 const matchesOf = perObject((route: AnyRoute): readonly Match[] => {
   const { kind, spec } = route;
   const hostnames = 'hostnames' in spec && spec.hostnames.length > 0 ? spec.hostnames : [''];
-  const parents = JSON.stringify({ ...spec, hostnames: undefined, rules: undefined });
+  const parents = orDefault(spec.parentRefs ?? []).map((parent) => JSON.stringify(parent));
   const requiresPolicy = requiredPoliciesOf(route.metadata) !== undefined;
+  const others = { ...spec, parentRefs: undefined, hostnames: undefined, rules: undefined };
   const rules: readonly Rule[] = spec.rules ?? [];
   return rules.flatMap(({ name: ruleName, matches = [], ...rest }) => {
-    const behavior = JSON.stringify([requiresPolicy, rest]);
-    const hasGuard =
-      requiresPolicy ||
-      (rest.filters ?? []).some(({ type }) => type === 'ExternalAuth' || type === 'ExtensionRef');
+    const behavior = JSON.stringify([requiresPolicy, others, rest]);
+    const hasGuard = requiresPolicy || [rest, ...(rest.backendRefs ?? [])].some(canRefuse);
+    const places = parents.flatMap((parent) =>
+      orDefault(matches).map((match) => parent + JSON.stringify(match)),
+    );
     return hostnames.flatMap((hostname) =>
-      (matches.length > 0 ? matches : [{}]).map((match) => {
-        const key = `${kind} ${parents} ${hostname} ${JSON.stringify(match)}`;
+      places.map((place) => {
+        const key = `${kind} ${hostname} ${place}`;
         return { route, ruleName, hostname, hasGuard, key, signature: key + behavior };
       }),
     );
   });
 });
+
+function orDefault(items: readonly object[]): readonly object[] {
+  return items.length > 0 ? items : [{}];
+}
+
+function canRefuse({ filters = [] }: Filtered): boolean {
+  return filters.some(({ type }) => type === 'ExternalAuth' || type === 'ExtensionRef');
+}

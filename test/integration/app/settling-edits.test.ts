@@ -1,6 +1,7 @@
 import { expect } from 'chai';
 
 import * as k8s from '../../support/manifests.js';
+import { merged } from '../../support/merged.js';
 import { Backend } from '../../support/policy-fields/backend.js';
 import { sendRequest } from '../../support/send-request.js';
 import { startGateway, type TestGateway } from '../../support/start-gateway.js';
@@ -24,6 +25,27 @@ describe('a change of several objects, while new routes wait for their policies'
         backendRefs: [{ name: service, port: 80 }],
       })),
     });
+  const withSpec = (object: ReturnType<typeof route>, spec: object) => merged(object, { spec }) as object;
+  const TWO_PARENTS = { parentRefs: [{ name: 'gw' }, { name: 'gw', sectionName: 'http' }] };
+  const AUTHORIZED = {
+    rules: [
+      {
+        matches: [{ path: { value: '/admin' } }],
+        backendRefs: [
+          {
+            name: 'web',
+            port: 80,
+            filters: [
+              {
+                type: 'ExternalAuth',
+                externalAuth: { protocol: 'HTTP', backendRef: { name: 'web', port: 80 }, http: {} },
+              },
+            ],
+          },
+        ],
+      },
+    ],
+  };
   const policy = (name: string, target: string, settings: object = DENY) => {
     const [targetName, sectionName] = target.split('/');
     const targetRefs = [{ kind: 'HTTPRoute', name: targetName, sectionName }];
@@ -93,6 +115,22 @@ describe('a change of several objects, while new routes wait for their policies'
     'replacing an open route leaves the requests of its neighbor alone': [
       [[route('w', ['all']), route('a', ['old'])], '200 200'],
       [[route('w', ['all']), route('b', ['old', 'admin'])], '200 200'],
+    ],
+    'the authorization of a backendRef counts as protection': [
+      [[route('w', ['all']), withSpec(route('a', []), AUTHORIZED)], '200 200'],
+      [[route('w', ['all']), route('b', ['admin'])], '200 500'],
+    ],
+    'a further parent of a protected route is no loss': [
+      [[route('w', ['all']), route('a', ['api']), policy('p', 'a')], '200 200'],
+      [
+        [
+          route('w', ['all']),
+          withSpec(route('a', ['api']), TWO_PARENTS),
+          policy('p', 'a'),
+          route('b', ['admin']),
+        ],
+        '200 200',
+      ],
     ],
     'moving an open rule serves it as soon as its new route exists': [
       [[route('a', ['api', 'admin'])], '404 200'],

@@ -158,6 +158,25 @@ describe('the settle time', () => {
     }),
   );
 
+  it(
+    'refuses the requests of a protected match whose successor comes late in a long apply',
+    scenario(false, async (stage) => {
+      const { simulation, replica, gateway, guarded } = stage;
+      await simulation.teams.deleteRoute(guarded);
+      for (let second = 0; second < 4; second++) {
+        await simulation.teams.addRoute(SHOP, gateway, 'open');
+        await simulation.pass(1_000);
+      }
+      const hostname = `${guarded.name}.${gateway.name}.test`;
+      const isHeld = () => replica.served.virtualHosts.some((host) => host.hostname === hostname);
+      expect(isHeld()).to.equal(false);
+      const successor = await simulation.teams.addRoute(SHOP, gateway, 'open');
+      await simulation.teams.apply('HTTPRoute', SHOP, successor.name, { spec: { hostnames: [hostname] } });
+      expect(await watch(stage, [successor], 1_000)).to.deep.equal([['closed']]);
+      expect(isHeld()).to.equal(true);
+    }),
+  );
+
   for (let seed = FIRST_SEED; seed < FIRST_SEED + 5; seed++)
     it(
       `opens no route while a tool creates and deletes routes and policies in any order (seed ${seed})`,
