@@ -332,6 +332,8 @@ const checks: readonly (readonly [name: string, check: () => Promise<void> | voi
         'kind=Daemonset',
         'config.cachez.a=1',
         'config.caches.default.providr=redis',
+        'config.caches.default.provider=redsi',
+        'config.mgmt.shutdown_delay=35',
       ])
         assert.throws(() => render(typo), /schema/, typo);
     },

@@ -1,9 +1,9 @@
-/** The chart's values.schema.json. It is derived from values.yaml with its comments, and from the keys of the configuration file. */
+/** The chart's values.schema.json. It is derived from values.yaml with its comments, and from the schema of the configuration file. */
 import { readFileSync } from 'node:fs';
 
 import { isMap, isScalar, parseDocument, type Scalar } from 'yaml';
 
-import { configurationKeys } from '../schemas/configuration-schema.js';
+import { configurationSchema } from '../schemas/configuration-schema.js';
 import { closedObject, type JsonSchema } from '../schemas/json-schema.js';
 
 const TEXT_OR_NUMBER = { type: ['string', 'number', 'null'] };
@@ -24,7 +24,7 @@ const SPECIAL: Readonly<Record<string, JsonSchema>> = {
   minReadySeconds: { type: ['integer', 'null'], minimum: 0 },
   'diskCache.maxSize': TEXT_OR_NUMBER,
   'podDisruptionBudget.minAvailable': TEXT_OR_NUMBER,
-  config: configurationKeys(),
+  config: configurationSchema(),
 };
 
 const OF_PARENT_CHARTS = `

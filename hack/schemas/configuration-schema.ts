@@ -35,15 +35,6 @@ function typeOf(schema: TSchema): JsonSchema {
   };
 }
 
-/** The schema for the chart's `config`, which checks only the names of keys. The gateway checks their values. */
-export function configurationKeys(schema: TSchema = OptionsSchema): JsonSchema {
-  const keys = keysOf(schema);
-  if (keys) return { ...described(schema), ...closedObject(mapValues(keys, configurationKeys)) };
-  if (TypeGuard.IsArray(schema)) return { ...described(schema), items: configurationKeys(schema.items) };
-  const element = memberOf(schema, '');
-  return { ...described(schema), ...(element && { additionalProperties: configurationKeys(element) }) };
-}
-
 /** An editor cannot open the manual's relative links, so only their text stays. */
 function described(schema: TSchema): JsonSchema {
   const { meaning = '' } = schema as Partial<FieldFacts>;

@@ -208,6 +208,24 @@ stall_rollout() {
   commit my-gateway typo
   await has_crashed_pod
   await is_applied trickster-gateway "$(head_of my-gateway)"
+  replace_pods_and_revert
+}
+
+is_unrendered() { report trickster-gateway | matches 'ComparisonError.*shutdown_drain_timeout|shutdown_drain_timeout.*ComparisonError'; }
+
+# The chart's schema keeps a typo out of its ConfigMap, and a rollout that stalls for another reason does not remove that.
+stall_chart_rollout() {
+  printf '# ~/my-gateway/values.yaml\nconfig: { mgmt: { shutdown_drain_timeout: 30sec } }\n' | add-lines
+  commit my-gateway typo
+  await is_unrendered
+  replace_pods_and_revert
+  printf '# ~/my-gateway/values.yaml\nextraEnv: [{ name: TRICKSTER_WARM_UP, value: never }]\n' | add-lines
+  commit my-gateway stall
+  await has_crashed_pod
+  replace_pods_and_revert
+}
+
+replace_pods_and_revert() {
   kubectl -n trickster-gateway delete pods -l $PODS --grace-period 1
   await has_two_ready_pods
   git -C ~/my-gateway restore --source HEAD~ .

@@ -1,0 +1,2 @@
+commands:
+  - { run: . ../walk.sh; stall_chart_rollout, timeout: 400 }
