@@ -38,8 +38,6 @@ export interface ControlDescription<C = AccessControl> extends CacheEffect {
   isSelfContained?(control: C): boolean;
   /** See `RuleControl.alwaysRedirects`. */
   alwaysRedirects?(control: C): boolean;
-  /** See `RuleControl.onlyRedirects`. */
-  onlyRedirects?(control: C): boolean;
   /** Replaces `title` for a control that is an object of its own. */
   nameOf?(control: C): string;
   /** Whether removing it lets requests through that it denies now. */

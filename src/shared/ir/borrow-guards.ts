@@ -50,11 +50,6 @@ export const withoutLimits = perObject((rule: HttpRule): HttpRule =>
   without(rule, ({ role, key }) => role === 'limit' || key.startsWith('body-limit/')),
 );
 
-/** A rule as it applies in another case, or with a final slash. In ingress-nginx's classes, a redirect covers one spelling. */
-export const forOtherSpellings = perObject((rule: HttpRule): HttpRule =>
-  rule.matchesDecodedPath === true ? without(rule, (step) => step.onlyRedirects === true) : rule,
-);
-
 export function hasRedirectingSnippet({ steps = [] }: HttpRule): boolean {
   return steps.some((step) => isControl(step) && step.alwaysRedirects === true);
 }

@@ -7,12 +7,7 @@
  */
 import { comparePatterns } from '../../../shared/formats/http/location-pattern.js';
 import { foldCase } from '../../../shared/formats/http/path-readings.js';
-import {
-  forOtherSpellings,
-  guardNamesOf,
-  hasRedirectingSnippet,
-  withoutLimits,
-} from '../../../shared/ir/borrow-guards.js';
+import { guardNamesOf, hasRedirectingSnippet, withoutLimits } from '../../../shared/ir/borrow-guards.js';
 import type { HttpRule } from '../../../shared/ir/http.js';
 import { controlsOf } from '../../../shared/ir/request-order.js';
 import { lazy } from '../../../shared/util/lazy.js';
@@ -166,10 +161,7 @@ class FoldedTable<R> {
       const toBeat = rival ? foldCase(valueOf(rival)).length : -1;
       closer.push(...patterns, ...this.#prefixMatches(request, folded, toBeat));
     }
-    for (const one of closer) {
-      const rule = forOtherSpellings(one.source.rule);
-      if (this.#addsGuard(one, own, rule)) found.guards.push(withRule(one, rule));
-    }
+    found.guards.push(...closer.filter((one) => this.#addsGuard(one, own, one.source.rule)));
   }
 
   /**
@@ -197,7 +189,7 @@ class FoldedTable<R> {
           found.exceptions.push(one);
           continue;
         }
-        found.guards.push(withRule(one, withoutLimits(one.source.rule)));
+        found.guards.push({ ...one, source: { ...one.source, rule: withoutLimits(one.source.rule) } });
       }
       if (asWritten.includes(one) && !movesContent(one.source.rule)) earlier.push(one);
       else if (!isPattern(one) && path.startsWith(valueOf(one))) return;
@@ -251,10 +243,6 @@ function isException(pattern: Candidate<unknown>, other: Candidate<unknown>, pat
     rule.matches.every(({ method }) => method === 'OPTIONS') ||
     namesPath(match.path, other.source.match.path, path)
   );
-}
-
-function withRule<R>(match: Candidate<R>, rule: HttpRule): Candidate<R> {
-  return rule === match.source.rule ? match : { ...match, source: { ...match.source, rule } };
 }
 
 function isPattern({ source: { match } }: Candidate<unknown>): boolean {
