@@ -36,6 +36,8 @@ export interface ControlDescription<C = AccessControl> extends CacheEffect {
   readonly role: ControlRole;
   /** See `RuleControl.isSelfContained`. By default, the guards of more trusted owners run before the control. */
   isSelfContained?(control: C): boolean;
+  /** See `RuleControl.isDetecting`. By default, the field of that name decides. */
+  isDetecting?(control: C): boolean;
   /** See `RuleControl.alwaysRedirects`. */
   alwaysRedirects?(control: C): boolean;
   /** Replaces `title` for a control that is an object of its own. */

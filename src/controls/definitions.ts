@@ -86,6 +86,10 @@ const STAGE_OF_TYPE = new Map(
   CONTROLS.flatMap(({ stage, types }) => Object.keys(types).map((type) => [type, stage] as const)),
 );
 
+export function onlyDetects(control: AccessControl): boolean {
+  return descriptionOf(control).isDetecting?.(control) ?? isDetecting(control);
+}
+
 export function toRuleControl(control: AccessControl, owner: TrustLevel): RuleControl {
   const description = descriptionOf(control);
   return {
@@ -94,7 +98,7 @@ export function toRuleControl(control: AccessControl, owner: TrustLevel): RuleCo
     owner,
     stage: STAGE_OF_TYPE.get(control.type) ?? 'access',
     role: description.role,
-    ...(isDetecting(control) && { isDetecting: true }),
+    ...(onlyDetects(control) && { isDetecting: true }),
     ...(description.alwaysRedirects?.(control) === true && { alwaysRedirects: true }),
     ...(description.isSelfContained?.(control) === true && { isSelfContained: true }),
   };

@@ -56,6 +56,8 @@ export interface GuardedRules {
 interface Guards {
   /** The keys of the class's controls. */
   readonly ofClass: readonly string[] | undefined;
+  /** Those of them that are in detect mode. */
+  readonly detecting?: readonly string[] | undefined;
   readonly ofPolicies: readonly RuleTraffic[];
   readonly optionalTelemetry?: boolean | undefined;
   /** The filters of each rule, by its index. ExtensionRefs become controls. */
@@ -79,7 +81,10 @@ export function guardRules(
     return { rules, controls: [], requests: [], orderProblems: [] };
   const controls: AccessControl[] = [];
   const orderProblems: OrderProblem[] = [];
-  const classControls = ofClass.map(toClassControl);
+  const classControls = ofClass.map((key) => ({
+    ...toClassControl(key),
+    ...(guards.detecting?.includes(key) === true && { isDetecting: true }),
+  }));
   const policiesOf = new Map(ofPolicies.map((traffic) => [traffic.index, traffic]));
   const guarded = rules.map((rule): HttpRule => {
     if (rule.refusal) return rule;

@@ -24,6 +24,8 @@ export interface GatewayFeatures extends UpstreamFeatures {
   readonly accessControls?: readonly string[];
   /** Those of them that also apply to TCP, TLS and UDP. */
   readonly addressControls?: readonly string[];
+  /** Those of them that are in detect mode. */
+  readonly detectingControls?: readonly string[];
 }
 
 /**
@@ -34,7 +36,8 @@ export class GatewayFeatureTable {
   readonly #stable = new StableValues<GatewayFeatures>();
   #features: ReadonlyMap<string, GatewayFeatures> = new Map();
 
-  of(graph: Graph): ReadonlyMap<string, GatewayFeatures> {
+  /** @param detecting the keys of the configured controls that are in detect mode. */
+  of(graph: Graph, detecting: readonly string[]): ReadonlyMap<string, GatewayFeatures> {
     const features = new Map<string, GatewayFeatures>();
     for (const { node } of graph.gateways) {
       const { routingMode, timeoutMs, tracingName, optionalTelemetry } = node.parameters;
@@ -45,6 +48,7 @@ export class GatewayFeatureTable {
         ...(accessControls.length > 0 && {
           accessControls,
           addressControls: addressControlsOfClass(node.parameters),
+          detectingControls: accessControls.filter((key) => detecting.includes(key)),
         }),
         ...(timeoutMs !== DEFAULT_CLASS_PARAMETERS.timeoutMs && { answerMs: timeoutMs }),
         ...(optionalTelemetry && { optionalTelemetry }),

@@ -345,6 +345,7 @@ export class RouteWriter {
       affected.rules,
       {
         ofClass: gatewayFeatures.accessControls,
+        detecting: gatewayFeatures.detectingControls,
         ofPolicies: traffic,
         isChallengeSolver: isChallengeSolver(route),
         optionalTelemetry: gatewayFeatures.optionalTelemetry,

@@ -6,7 +6,7 @@
  * which is how the engine and the status writer find the changes. The result equals that of a fresh
  * translator.
  */
-import { descriptionOf } from '../../controls/definitions.js';
+import { descriptionOf, onlyDetects } from '../../controls/definitions.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
 import type { ListenerSettings } from '../../shared/ir/listener.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
@@ -197,8 +197,18 @@ class TranslatorState {
     const graph = this.#graph.build(input);
     const { Secret: secrets } = input.cluster;
     const addressHeader = nginxAddressHeader(input.cluster, this.#settings.ingress);
-    const inputs = [graph, addressHeader, input.installedKinds, this.#defaultServers.certificateIn(secrets)];
-    const written = this.#written.get('all', inputs, () => this.#write(graph, input, addressHeader));
+    const ofClasses = this.#operatorControls(graph, input.accessControls);
+    const detecting = ofClasses.filter(onlyDetects).map(({ key }) => key);
+    const inputs = [
+      graph,
+      addressHeader,
+      input.installedKinds,
+      this.#defaultServers.certificateIn(secrets),
+      detecting.join(),
+    ];
+    const written = this.#written.get('all', inputs, () =>
+      this.#write(graph, input, addressHeader, detecting),
+    );
     const certificates = this.#certificates.write(
       graph,
       secrets,
@@ -206,7 +216,6 @@ class TranslatorState {
     );
     const { configuration, planned, requests, infrastructure, obsoleteServices } = written;
     const { listeners, virtualHosts, routes, policies } = configuration;
-    const ofClasses = this.#operatorControls(graph, input.accessControls);
     const accessControls = withElements(configuration.accessControls, ofClasses);
     const services = this.#upstreams.write(requests, input.cluster, graph.policies.backendTls.winners);
     const upstreams = withElements(services, this.#outside.of(accessControls));
@@ -239,8 +248,9 @@ class TranslatorState {
     graph: Graph,
     { installedKinds, cluster, publishedPorts }: TranslationInput,
     addressHeader: string,
+    detecting: readonly string[],
   ): Written {
-    const features = this.#features.of(graph);
+    const features = this.#features.of(graph, detecting);
     const { attached, events: lostHosts } = this.#httpsOnly.protect(graph, this.#attached.collect(graph));
     const defaultServer = this.#defaultServers.of(cluster.Secret);
     const sockets = this.#sockets.collect(graph);

@@ -341,6 +341,7 @@ export const waf = defineControl({
       role: 'check',
       affectsCache: false,
       isSelfContained: () => true,
+      isDetecting: (control) => !protects(control),
       protects,
       weakens: blocksLess,
     },

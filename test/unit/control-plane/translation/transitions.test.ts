@@ -4,6 +4,7 @@ import { parseAllDocuments } from 'yaml';
 
 import type { AnyObject } from '../../../../src/control-plane/apis/objects.js';
 import { DRY_RUN_CONTROLS } from '../../../../src/controls/dry-run-controls.js';
+import { mayGuard } from '../../../../src/engine/pipeline/routing/candidate.js';
 import { parseRequest } from '../../../../src/tools/cli/explain-command.js';
 import { explainRequest } from '../../../../src/operations/diagnostics/explain.js';
 import type { StatusAddress } from '../../../../src/control-plane/graph/addresses/address-outcome.js';
@@ -100,6 +101,23 @@ spec:
 `;
 
 describe('what follows from a change', () => {
+  it("a class's control guards the rules as soon as it leaves detect mode", () => {
+    const key = 'ip_acls/office';
+    const defaults = { ...settings.defaults, ipAclName: 'office' };
+    const translator = createTranslator({ ...settings, defaults }, libraries);
+    const objects = parseAllDocuments(`${BASE}---${routeTo('[{name: edge}]')}`).map((document) =>
+      objectFrom(document.toJS() as Record<string, unknown>, 'tolerant'),
+    );
+    const input = testInput(clusterFrom(objects));
+    const enforcing = input.accessControls.get(key)!;
+    const isGuardedWith = (control: typeof enforcing): boolean => {
+      const { routes } = translator({ ...input, accessControls: new Map([[key, control]]) }).configuration;
+      return [...routes].some(({ rules }) => rules.some(mayGuard));
+    };
+    const detecting = { ...enforcing, isDetecting: true } as const;
+    expect([detecting, enforcing, detecting].map(isGuardedWith)).to.deep.equal([false, true, false]);
+  });
+
   it('a moved route is served by the new Gateway only, in the pass that reports it', () => {
     const steps = new Steps(BASE);
     steps.put(routeTo('[{name: edge}]'));
