@@ -50,8 +50,9 @@ export const withoutLimits = perObject((rule: HttpRule): HttpRule =>
   without(rule, ({ role, key }) => role === 'limit' || key.startsWith('body-limit/')),
 );
 
-export function hasRedirectingSnippet({ steps = [] }: HttpRule): boolean {
-  return steps.some((step) => isControl(step) && step.alwaysRedirects === true);
+/** The keys of the snippets that redirect every request. */
+export function redirectingSnippetsOf({ steps = [] }: HttpRule): readonly string[] {
+  return steps.flatMap((step) => (isControl(step) && step.alwaysRedirects === true ? step.key : []));
 }
 
 /** Names each guard of a rule once. */

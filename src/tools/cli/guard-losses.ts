@@ -1,7 +1,7 @@
 /** Names the parts of a protected rule that do not apply to the requests of a rule with a similar path. */
 import { identityHeadersOfLogin } from '../../controls/authentication/definition.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
-import { guardNamesOf, hasRedirectingSnippet, withoutLimits } from '../../shared/ir/borrow-guards.js';
+import { guardNamesOf, redirectingSnippetsOf, withoutLimits } from '../../shared/ir/borrow-guards.js';
 import type { HttpRule } from '../../shared/ir/http.js';
 import { beginsRewriteTarget, type Block, type Statement } from '../../shared/ir/snippet.js';
 import type { PatternOverlap } from '../diff/pattern-overlaps.js';
@@ -21,7 +21,8 @@ export class GuardLosses {
     guarded: { rule: guarded },
     isGuarded,
   }: PatternOverlap): readonly string[] {
-    if (mayGuardByRedirect(guarded) && !isGuarded) return hasRedirectingSnippet(own) ? [] : ['redirect'];
+    if (mayGuardByRedirect(guarded) && !isGuarded)
+      return redirectingSnippetsOf(own).length > 0 ? [] : ['redirect'];
     const rewrites = this.#mayGuardByRewrite(guarded, own) ? ['rewrites'] : [];
     if (outcome === 'spelling') return rewrites;
     const applied = [...guardNamesOf(own), ...guardNamesOf(withoutLimits(guarded))];
@@ -67,9 +68,9 @@ export class GuardLosses {
   }
 }
 
-/** In ingress-nginx's classes, a redirect covers only its own spelling, as in nginx. */
+/** In ingress-nginx's classes, an unconditional redirect covers only its own spelling, as in nginx. */
 function mayGuardByRedirect(rule: HttpRule): boolean {
-  return hasRedirectingSnippet(rule) && rule.matchesDecodedPath !== true;
+  return redirectingSnippetsOf(rule).length > 0 && rule.matchesDecodedPath !== true;
 }
 
 /** Whether a block rewrites the path under a condition, or to a fixed one. The rewrites of `rewrite-target` do not count. */

@@ -79,28 +79,29 @@ function overlapsOf(own: Match, guarded: readonly Match[], tables: Tables): read
     .flatMap((other) =>
       examplesOf(own.source.match.path, other.source.match.path, ends).flatMap((example) => {
         const request = requestFor(example, [own.source.match, other.source.match]);
-        const outcome = tables.paths.match(request) === own && outcomeOf(request, own, other, tables);
-        if (!outcome) return [];
-        const isGuarded = isGuardedBy(other, request, own, tables);
-        return { outcome, own: own.source, guarded: other.source, example, isGuarded };
+        if (tables.paths.match(request) !== own) return [];
+        return {
+          ...decisionFor(request, own, other, tables),
+          own: own.source,
+          guarded: other.source,
+          example,
+        };
       }),
     );
 }
 
-function outcomeOf(
+function decisionFor(
   request: PlainRequestHead,
   own: Match,
   other: Match,
   { similar, side }: Tables,
-): PatternOverlap['outcome'] {
+): Pick<PatternOverlap, 'outcome' | 'isGuarded'> {
   const { guards = [], exceptions = [] } = similar?.match(request, own) ?? {};
-  if (exceptions.includes(other)) return 'exception';
   const rule = guards.find((one) => one.rule === other.rule)?.source.rule;
-  return rule && !neverForwards(rule) && !side.withGuardsOf(own.rule, [rule]) ? 'refused' : 'covered';
-}
-
-function isGuardedBy(other: Match, request: PlainRequestHead, own: Match, { similar }: Tables): boolean {
-  return similar?.match(request, own).guards.some(({ rule }) => rule === other.rule) === true;
+  const isGuarded = rule !== undefined;
+  if (exceptions.includes(other)) return { outcome: 'exception', isGuarded };
+  const isRefused = isGuarded && !neverForwards(rule) && !side.withGuardsOf(own.rule, [rule]);
+  return { outcome: isRefused ? 'refused' : 'covered', isGuarded };
 }
 
 function spellingOverlapsOf(guarded: Match, tables: Tables): readonly PatternOverlap[] {
@@ -109,7 +110,7 @@ function spellingOverlapsOf(guarded: Match, tables: Tables): readonly PatternOve
     const request = requestFor(example, [source.match]);
     const own = tables.paths.match(request);
     if (!own || own.rule === rule || neverForwards(own.rule)) return [];
-    const isGuarded = isGuardedBy(guarded, request, own, tables);
+    const { isGuarded } = decisionFor(request, own, guarded, tables);
     return { outcome: 'spelling', own: own.source, guarded: source, example, isGuarded };
   });
 }

@@ -38,7 +38,7 @@ export function toCandidate<R>(rule: R, source: MatchSource): Candidate<R> {
   return { rule, matchedPrefix, pattern, predicate: compilePredicate(source), source };
 }
 
-/** Whether a rule may keep a request from the backend. The types of its access controls are not known here. */
+/** Whether a rule may keep a request from the backend. Controls in detect mode do not count. */
 export function mayGuard({ steps = [], refusal, backends, filters }: HttpRule): boolean {
   const isAuthorized = [filters, ...backends.map((backend) => backend.filters)].some((list) =>
     list.some(({ type }) => type === 'external-auth'),

@@ -7,9 +7,8 @@
  */
 import { comparePatterns } from '../../../shared/formats/http/location-pattern.js';
 import { foldCase } from '../../../shared/formats/http/path-readings.js';
-import { guardNamesOf, hasRedirectingSnippet, withoutLimits } from '../../../shared/ir/borrow-guards.js';
+import { guardNamesOf, redirectingSnippetsOf, withoutLimits } from '../../../shared/ir/borrow-guards.js';
 import type { HttpRule } from '../../../shared/ir/http.js';
-import { controlsOf } from '../../../shared/ir/request-order.js';
 import { lazy } from '../../../shared/util/lazy.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 import { type Candidate, matchesDecodedPath, mayGuard } from './candidate.js';
@@ -48,10 +47,7 @@ export class SimilarPaths<R> {
     const common = rules
       .map(guardNamesOf)
       .reduce((shared, own) => shared.filter((guard) => own.includes(guard)));
-    const stricter = guarding.filter((rule) => {
-      const added = guardNamesOf(rule).filter((guard) => !common.includes(guard));
-      return added.length > 0 && !onlyMovesContent(rule, added);
-    });
+    const stricter = guarding.filter((rule) => addsProtection(rule, common));
     return stricter.length > 0 ? new SimilarPaths(groups, new Set(stricter)) : undefined;
   }
 
@@ -68,13 +64,13 @@ export class SimilarPaths<R> {
 
 /** A redirect, by a filter or a snippet, protects its paths only if it leads to their HTTPS form, where a login may apply. */
 function movesContent(rule: HttpRule): boolean {
-  return hasRedirectingSnippet(rule) || hasMovingFilter(rule);
+  return redirectingSnippetsOf(rule).length > 0 || hasMovingFilter(rule);
 }
 
-/** @param guards those that another rule of the host lacks. */
-function onlyMovesContent(rule: HttpRule, guards: readonly string[]): boolean {
-  const redirects = controlsOf(rule.steps ?? []).filter((step) => step.alwaysRedirects === true);
-  return hasMovingFilter(rule) || guards.every((guard) => redirects.some(({ key }) => key === guard));
+/** Whether a rule has a guard besides the `common` ones of its host, and besides a redirect that moves content. */
+function addsProtection(rule: HttpRule, common: readonly string[]): boolean {
+  const ignored = [...common, ...redirectingSnippetsOf(rule)];
+  return !hasMovingFilter(rule) && guardNamesOf(rule).some((guard) => !ignored.includes(guard));
 }
 
 function hasMovingFilter({ filters }: HttpRule): boolean {

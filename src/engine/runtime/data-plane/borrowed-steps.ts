@@ -120,21 +120,15 @@ function borrowedSlot(slot: ControlSlot, control: BorrowedControl): ControlSlot 
 
 /** A rate limit may count by a header that a borrowed login has set. */
 function borrowedLimit(slot: ControlSlot): ControlSlot {
-  const viewOf = perObject((control: CompiledControl) =>
-    overriding(control, {
-      admitBy: (exchange, request, others) =>
-        control.admitBy?.(exchange, BorrowedRun.of(exchange).withHeaderEdits(request), others) ??
-        slot.run(exchange),
-    }),
-  );
-  const runLimit: ControlSlot['runLimit'] = (exchange, others) =>
-    (slot.control && viewOf(slot.control).admitBy?.(exchange, exchange.request, others)) ??
+  const admitBy: NonNullable<CompiledControl['admitBy']> = (exchange, request, others) =>
+    slot.control?.admitBy?.(exchange, BorrowedRun.of(exchange).withHeaderEdits(request), others) ??
     slot.run(exchange);
+  const viewOf = perObject((control: CompiledControl) => overriding(control, { admitBy }));
   return overriding(slot, {
     get control() {
       return slot.control && viewOf(slot.control);
     },
-    run: (exchange) => runLimit(exchange, undefined),
-    runLimit,
+    run: (exchange) => admitBy(exchange, exchange.request),
+    runLimit: (exchange, others) => admitBy(exchange, exchange.request, others),
   });
 }
