@@ -1,4 +1,4 @@
-/** Express ignores case and a final slash, so access controls on some of its paths must do so too. */
+/** Checks the three rules of similar paths against Express, which ignores case and a final slash. */
 import assert from 'node:assert/strict';
 
 import { freePort } from '../../test/support/free-port.js';
@@ -16,6 +16,7 @@ express()
   .get('/metrics', secret)
   .get('/staff/users/:id', secret)
   .get('/api/v1/orders/:id', secret)
+  .get(['/account/:page', '/docs'], (request, response) => response.send('role: ' + (request.get('x-role') ?? 'none')))
   .use((request, response) => response.send('public'))
   .listen(process.env.PORT, '127.0.0.1');
 `;
@@ -58,6 +59,19 @@ function siteOf(listenerPort: number, backendPort: number): readonly object[] {
         ['PathPrefix', '/api/v1'],
       ),
     ]),
+    k8s.httpRoute('shop/account', 'edge', [ruleFor(['PathPrefix', '/account'])]),
+    k8s.trafficPolicy('shop/account', 'account', {
+      nginx: {
+        locationSnippet:
+          'if ($cookie_session = "") { return 302 /login; } more_set_input_headers "X-Role: member";',
+      },
+    }),
+    k8s.httpRoute('shop/docs', 'edge', [ruleFor(['Exact', '/docs'])]),
+    k8s.trafficPolicy('shop/docs', 'docs', {
+      nginx: {
+        locationSnippet: 'if ($request_method = GET) { return 301 /docs/; } more_clear_input_headers X-Role;',
+      },
+    }),
     k8s.trafficPolicy('shop/office', 'admin', { ipACL: { allow: ['192.0.2.0/24'] } }),
   ];
 }
@@ -75,6 +89,26 @@ export const expressGuards: Application = {
           assert.equal((await sendRequest(port, { path })).body, 'secret', path);
           assert.equal((await sendRequest(gateway.ports, { path })).status, 403, path);
         }
+      });
+      await run.check(
+        "another rule's snippet refuses a request, but adds no header and allows no forged one",
+        async () => {
+          const headers = { cookie: 'session=1', 'x-role': 'admin' };
+          assert.equal(
+            (await sendRequest(gateway.ports, { path: '/account/a', headers })).body,
+            'role: member',
+          );
+          for (const path of ['/Account/a', '/account/a.csv']) {
+            assert.equal((await sendRequest(port, { path, headers })).body, 'role: admin', path);
+            assert.equal((await sendRequest(gateway.ports, { path })).status, 302, path);
+            assert.equal((await sendRequest(gateway.ports, { path, headers })).body, 'role: none', path);
+          }
+        },
+      );
+      await run.check('a redirect to the final slash does not loop', async () => {
+        const headers = { 'x-role': 'admin' };
+        assert.equal((await sendRequest(gateway.ports, { path: '/docs' })).status, 301);
+        assert.equal((await sendRequest(gateway.ports, { path: '/docs/', headers })).body, 'role: none');
       });
       await run.check('other pages stay open', async () => {
         for (const path of ['/About/', '/Administrators', '/metrics/help', '/prices.csv', '/api/v1/login'])

@@ -22,6 +22,7 @@ const SCRIPTS = {
   'admin/index.php': '<?php echo "private";',
   'charset.php': '<?php header("charset=utf-8"); echo "page";',
   'staff/index.php': '<?php echo "staff ", $_SERVER["PATH_INFO"] ?? "";',
+  'account/index.php': '<?php echo "role: ", $_SERVER["HTTP_X_ROLE"] ?? "none";',
   'fatal.php': '<?php throw new Error("broken\\n\\e[31m");',
 };
 
@@ -52,6 +53,12 @@ function patternSite() {
       patterns(String.raw`/.*\.(php|phtml|php5)(/.*)?`, String.raw`/(staff|guests)/index\.php/login`),
     ),
     route('office', [...patterns('/admin(/.*)?'), ...prefixes(['/admin.php', '/staff'])]),
+    route('account', prefixes(['/account'])),
+    k8s.trafficPolicy('shop/account', 'account', {
+      nginx: {
+        locationSnippet: 'if ($arg_key != a) { return 403; } more_set_input_headers "X-Role: member";',
+      },
+    }),
     k8s.trafficPolicy('shop/office', 'office', { ipACL: { allow: ['192.0.2.0/24'] } }),
   ];
 }
@@ -61,7 +68,8 @@ const describeWithPhp = describeNeeding('php-fpm', () => PHP_FPM !== undefined);
 function serveRecipe(fixPathInfo: 0 | 1) {
   let gateway: TestGateway;
   let php: ChildProcess;
-  const get = (path: string, host = HOST) => sendRequest(gateway.ports, { path, headers: { host } });
+  const get = (path: string, host = HOST, headers = {}) =>
+    sendRequest(gateway.ports, { path, headers: { host, ...headers } });
 
   before(async () => {
     gateway = new TestGateway();
@@ -153,6 +161,14 @@ describeWithPhp('the FastCGI recipe with PHP-FPM [extended]', () => {
     }
     expect((await get('/index.php', 'types.test')).body).to.equal('index ');
     expect((await get('/staff/index.php/login', 'types.test')).body).to.equal('staff /login');
+  });
+
+  it("gives a pattern's script neither the header of a protected prefix nor a forged one", async () => {
+    const path = '/account/index.php?key=a';
+    expect((await get('/account/index.php', 'types.test')).status).to.equal(403);
+    expect((await get(path, 'all.test', { 'x-role': 'admin' })).body).to.equal('role: admin');
+    for (const headers of [{}, { 'x-role': 'admin' }, { x_role: 'admin' }])
+      expect((await get(path, 'types.test', headers)).body).to.equal('role: none');
   });
 
   it('leaves the prefix of another route to that route', async () => {
