@@ -13,7 +13,7 @@ import { type AnyObject, isOfKind } from '../apis/objects.js';
 import type { TricksterTrafficPolicy } from '../apis/policy/traffic/trickster-traffic-policy.js';
 import { restrictsAccess } from '../graph/checks/trickster-traffic-policy.js';
 import type { AnyRoute } from '../graph/nodes/kind-resolver.js';
-import { LostMatches } from './lost-matches.js';
+import { ChangedMatches } from './changed-matches.js';
 
 /** No change waits longer in a namespace that never settles, unless the settle time itself is longer. */
 const MAX_WAIT_MS = 30_000;
@@ -22,6 +22,8 @@ const MAX_WAIT_MS = 30_000;
 const COUNTED_KINDS = KINDS.map(({ kind }) => kind).filter((kind) =>
   /Route$|Policy$|Filter$|^Ingress$/.test(kind),
 );
+
+const ROUTE_KINDS = COUNTED_KINDS.filter((kind) => kind.endsWith('Route'));
 
 /** Stands for the policies of other implementations among the kinds. */
 const FOREIGN = 'foreignPolicies';
@@ -45,7 +47,7 @@ export class SettlingChanges {
   readonly #maxWaitMs: number;
   readonly #namespaces = new Map<string, UnsettledNamespace>();
   /** By namespace. */
-  readonly #lost = new Map<string, LostMatches>();
+  readonly #changedMatches = new Map<string, ChangedMatches>();
   #observed = EMPTY_CLUSTER;
   #result = EMPTY_CLUSTER;
   /** The kinds whose waiting changes are no longer those of the last result. */
@@ -80,13 +82,13 @@ export class SettlingChanges {
     this.#clockMs = clockMs;
     const before = this.#observed;
     this.#observed = observed;
-    this.#dropOldLosses();
+    this.#dropOldMatches();
     for (const kind of COUNTED_KINDS)
       for (const key of changedKeys<AnyObject>(before[kind], observed[kind]))
         this.#followObject(before[kind].get(key), observed[kind].get(key));
     this.#followForeign(before.foreignPolicies, observed.foreignPolicies);
     this.#release();
-    this.#judgeSuccessors();
+    this.#judgeWaitingRoutes();
     return (this.#result = this.#withUnsettled(before));
   }
 
@@ -116,23 +118,22 @@ export class SettlingChanges {
     const waiting = changes?.get(idOf(next));
     if (waiting?.type === 'new route')
       changes?.set(idOf(next), { ...waiting, object: { ...next, isPending: true } });
-    else this.#noteLoss(old, next);
+    else this.#matchesIn(namespaceOf(old)).note(old, next, this.#result, this.#nowMs);
   }
 
   #delete(object: AnyObject): void {
     const { changes } = this.#unsettle(object);
     // A route that was still waiting has never been served.
     if (changes.delete(idOf(object))) return;
-    if (isRoute(object)) this.#noteLoss(object, undefined);
+    if (isRoute(object))
+      this.#matchesIn(namespaceOf(object)).note(object, undefined, this.#result, this.#nowMs);
     if (!isOfKind('TricksterTrafficPolicy', object) || !restrictsAccess(object)) return;
     const deleted = { ...object, isDeleted: true };
     changes.set(idOf(object), { type: 'deleted policy', object: deleted, dueMs: this.#latestMs });
   }
 
-  #noteLoss(old: AnyRoute, next: AnyRoute | undefined): void {
-    const lost = this.#lost.get(namespaceOf(old)) ?? new LostMatches();
-    lost.noteChange(old, next, this.#result, this.#nowMs);
-    this.#lost.set(namespaceOf(old), lost);
+  #matchesIn(namespace: string): ChangedMatches {
+    return this.#changedMatches.getOrInsertComputed(namespace, () => new ChangedMatches());
   }
 
   #followForeign(before: readonly ForeignPolicy[] = NONE, after: readonly ForeignPolicy[] = NONE): void {
@@ -170,44 +171,49 @@ export class SettlingChanges {
         if (Math.min(settlesAtMs, change.dueMs) > this.#nowMs) continue;
         changes.delete(id);
         this.#outdated.add(change.type === 'deleted foreign policy' ? FOREIGN : change.object.kind);
+        // Other routes of the namespace still wait.
+        if (change.type === 'new route' && settlesAtMs > this.#nowMs)
+          this.#matchesIn(name).note(undefined, change.object, this.#result, this.#nowMs);
       }
       if (settlesAtMs <= this.#nowMs) this.#namespaces.delete(name);
     }
   }
 
-  #dropOldLosses(): void {
-    for (const [name, lost] of this.#lost) {
+  #dropOldMatches(): void {
+    for (const [name, matches] of this.#changedMatches) {
       const isUnsettled = (this.#namespaces.get(name)?.settlesAtMs ?? 0) > this.#nowMs;
       // A successor can be created at the end of the longest wait, and then wait as long again.
-      lost.dropUntil(this.#nowMs - (isUnsettled ? 2 * this.#maxWaitMs : this.#settleMs));
-      if (lost.isEmpty) this.#lost.delete(name);
+      matches.dropUntil(this.#nowMs - (isUnsettled ? 2 * this.#maxWaitMs : this.#settleMs));
     }
   }
 
-  #judgeSuccessors(): void {
+  #judgeWaitingRoutes(): void {
     // A deleted policy that still applies protects a route that is created again.
     const policies = lazy(() => {
       const kept = this.#changes().filter((one) => one.type === 'deleted policy');
       const entries = kept.map(({ object }) => [keyOf(object), object] as const);
-      return { TricksterTrafficPolicy: updateMap(this.#observed.TricksterTrafficPolicy, entries) };
+      return updateMap(this.#observed.TricksterTrafficPolicy, entries);
     });
-    for (const [name, lost] of this.#lost) {
+    const routes = lazy(() => {
+      const all = ROUTE_KINDS.flatMap((kind): readonly AnyObject[] => [...this.#observed[kind].values()]);
+      return Map.groupBy(all.filter(isRoute), namespaceOf);
+    });
+    for (const [name, matches] of this.#changedMatches) {
       const changes = this.#namespaces.get(name)?.changes ?? new Map<string, Unsettled>();
       const waiting = [...changes.values()].filter((one) => one.type === 'new route');
+      if (matches.isEmpty) this.#changedMatches.delete(name);
       if (waiting.length === 0) continue;
-      const verdicts = lost.judge(
-        waiting.map(({ object, dueMs }) => ({
-          route: object,
-          sinceMs: dueMs - this.#maxWaitMs - this.#settleMs,
-        })),
+      const { served, refusing } = matches.judge(
+        waiting.map(({ object }) => object),
+        () => routes().get(name) ?? [],
         policies(),
       );
-      for (const [index, change] of waiting.entries()) {
+      for (const change of waiting) {
         const { object } = change;
-        if (verdicts[index] === 'serves') changes.delete(idOf(object));
-        else if (verdicts[index] === 'refuses' && object.holdsMatches !== true)
-          changes.set(idOf(object), { ...change, object: { ...object, holdsMatches: true } });
-        else continue;
+        const holdsMatches = refusing.has(object);
+        if (served.has(object)) changes.delete(idOf(object));
+        else if (holdsMatches === (object.holdsMatches ?? false)) continue;
+        else changes.set(idOf(object), { ...change, object: { ...object, holdsMatches } });
         this.#outdated.add(object.kind);
       }
     }

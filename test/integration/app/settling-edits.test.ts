@@ -27,25 +27,7 @@ describe('a change of several objects, while new routes wait for their policies'
     });
   const withSpec = (object: ReturnType<typeof route>, spec: object) => merged(object, { spec }) as object;
   const TWO_PARENTS = { parentRefs: [{ name: 'gw' }, { name: 'gw', sectionName: 'http' }] };
-  const AUTHORIZED = {
-    rules: [
-      {
-        matches: [{ path: { value: '/admin' } }],
-        backendRefs: [
-          {
-            name: 'web',
-            port: 80,
-            filters: [
-              {
-                type: 'ExternalAuth',
-                externalAuth: { protocol: 'HTTP', backendRef: { name: 'web', port: 80 }, http: {} },
-              },
-            ],
-          },
-        ],
-      },
-    ],
-  };
+  const BLOCKED = { rules: [{ matches: [{ path: { value: '/admin' } }] }] };
   const policy = (name: string, target: string, settings: object = DENY) => {
     const [targetName, sectionName] = target.split('/');
     const targetRefs = [{ kind: 'HTTPRoute', name: targetName, sectionName }];
@@ -82,7 +64,7 @@ describe('a change of several objects, while new routes wait for their policies'
     ],
     'a renamed route with a further rule waits, whatever policies it has': [
       [[route('a', ['all'])], '200 200'],
-      [[route('b', ['all', 'admin']), policy('broad', 'b', ALLOW)], '404 404'],
+      [[route('b', ['all', 'admin']), policy('broad', 'b', ALLOW)], '500 500'],
     ],
     'a renamed route waits for each access policy that it had': [
       [[route('a', ['all']), policy('p', 'a'), policy('broad', 'a', ALLOW)], '403 403'],
@@ -112,15 +94,57 @@ describe('a change of several objects, while new routes wait for their policies'
       [[route('w', ['all']), route('a', ['admin/users']), policy('p', 'a')], '200 200'],
       [[route('w', ['all']), route('b', ['admin'])], '200 500'],
     ],
-    'replacing an open route leaves the requests of its neighbor alone': [
-      [[route('w', ['all']), route('a', ['old'])], '200 200'],
-      [[route('w', ['all']), route('b', ['old', 'admin'])], '200 200'],
+    'replacing a route leaves a new route with other paths to the broader one': [
+      [[route('w', ['all']), route('a', ['admins']), policy('p', 'a')], '200 200'],
+      [[route('w', ['all']), route('b', ['admin'])], '200 200'],
     ],
-    'the authorization of a backendRef counts as protection': [
-      [[route('w', ['all']), withSpec(route('a', []), AUTHORIZED)], '200 200'],
+    'replacing a route on another hostname leaves a new route to the broader one': [
+      [[route('w', ['all']), withSpec(route('a', ['admin']), { hostnames: ['*.shop.test'] })], '200 200'],
+      [[route('w', ['all']), route('b', ['admin'])], '200 200'],
+    ],
+    'replacing a route for all hostnames refuses the requests of its successor': [
+      [[route('w', ['all']), withSpec(route('a', ['admin']), { hostnames: [] })], '200 200'],
       [[route('w', ['all']), route('b', ['admin'])], '200 500'],
     ],
-    'a further parent of a protected route is no loss': [
+    'replacing a rule without backends keeps its path blocked': [
+      [[route('w', ['all']), withSpec(route('a', []), BLOCKED)], '200 500'],
+      [[route('w', ['all']), route('b', ['admin'])], '200 500'],
+    ],
+    'a route that has given its policy to its successor does not leave its path to the broader one': [
+      [
+        [route('w', ['all']), route('a', ['admin']), route('b', ['admin', 'staff']), policy('p', 'b')],
+        '200 200',
+      ],
+      [[route('w', ['all']), route('c', ['admin', 'staff', 'x']), policy('p', 'c')], '200 500'],
+    ],
+    'an edit that widens a route does not open the path of a new one': [
+      [[route('w', ['public'])], '404 404'],
+      [[route('w', ['all']), route('a', ['admin']), policy('p', 'a')], '200 500'],
+    ],
+    'a rename is served at once beside the removal of a route whose successor is served': [
+      [
+        [
+          route('w', ['all']),
+          route('a', ['admin']),
+          route('b', ['admin']),
+          policy('p', 'a'),
+          policy('q', 'b'),
+        ],
+        '200 403',
+      ],
+      [[route('v', ['all']), route('b', ['admin']), policy('q', 'b')], '200 403'],
+    ],
+    'a new route is left to a renamed route as soon as that is back': [
+      [[route('w', ['all'])], '200 200'],
+      [[route('a', ['admin'])], '404 500'],
+      [[route('v', ['all']), route('a', ['admin'])], '200 200'],
+    ],
+    'a renamed route waits for the policy that responds in its place': [
+      [[route('a', ['all']), policy('p', 'a', { answer: { status: 403 } })], '403 403'],
+      [[route('b', ['all'])], '500 500'],
+      [[route('b', ['all']), policy('q', 'b', { answer: { status: 403 } })], '403 403'],
+    ],
+    'a further parent of a route with other paths leaves a new route to the broader one': [
       [[route('w', ['all']), route('a', ['api']), policy('p', 'a')], '200 200'],
       [
         [
@@ -145,7 +169,7 @@ describe('a change of several objects, while new routes wait for their policies'
     'a route that returns with another backend waits': [
       [[route('a', ['all'])], '200 200'],
       [[], '404 404'],
-      [[route('a', ['all'], 'other')], '404 404'],
+      [[route('a', ['all'], 'other')], '500 500'],
     ],
     'a new route waits beside an edit of its neighbor': [
       [[route('a', ['api'])], '404 404'],
