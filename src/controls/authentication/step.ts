@@ -5,7 +5,8 @@ import { addressAuthenticator } from './address-authenticator.js';
 import { apiKeyStep } from './api-key/step.js';
 import { authRequestStep } from './auth-request/step.js';
 import { AuthenticationGuard } from '../../engine/pipeline/exchange/authentication/authentication-guard.js';
-import type { Authenticator } from '../../engine/pipeline/exchange/authentication/authenticator.js';
+import type { Authenticator, Verdict } from '../../engine/pipeline/exchange/authentication/authenticator.js';
+import { LoginChecks } from '../../engine/pipeline/exchange/authentication/login-checks.js';
 import type { MethodStep } from './authenticator.js';
 import { basicStep } from './basic/step.js';
 import { clientCertificateStep } from './client-certificate/step.js';
@@ -71,13 +72,10 @@ export const authenticationStep: ControlStep<Authentication> = {
     const all = ways.map((method) => {
       const step = stepOf(method);
       const authenticator = step.compile(method, { ...services, key, memory });
-      return step.isSelfContained === true ? withAllCredentials(authenticator) : authenticator;
+      return step.isSelfContained === true ? asBuiltIn(authenticator) : authenticator;
     });
     const [only] = all;
-    const authenticator = only && all.length === 1 ? only : new Combined(satisfy, all);
-    // OpenID Connect serves its callback and logout paths.
-    const readsPath = ways.some((way) => way.type === 'oidc' || (way.type === 'auth-request' && way.snippet));
-    return Object.assign(new AuthenticationGuard(authenticator, observeOnly), { readsPath });
+    return new AuthenticationGuard(only && all.length === 1 ? only : new Combined(satisfy, all), observeOnly);
   },
   createMemory: ({ ways }, previous) =>
     ways
@@ -92,8 +90,12 @@ export const identityRemovalStep: ControlStep<IdentityRemoval> = {
   compile: (control) => new IdentityRemover(control),
 };
 
-function withAllCredentials(authenticator: Authenticator): Authenticator {
+/** A built-in method sees all credentials. It reads the query, but the path only for its own endpoints. */
+function asBuiltIn(authenticator: Authenticator): Authenticator {
   const { identityFields, strip, stripOwn, hideInUrl, serves } = authenticator;
+  const checks = new LoginChecks<Verdict | Promise<Verdict>>((request) =>
+    serves?.(request) === true ? request.path : request.path.slice(request.queryStart),
+  );
   return {
     identityFields,
     strip,
@@ -101,6 +103,9 @@ function withAllCredentials(authenticator: Authenticator): Authenticator {
     hideInUrl,
     serves,
     close: () => authenticator.close?.(),
-    authenticate: (exchange) => withNothingHidden(exchange, () => authenticator.authenticate(exchange)),
+    authenticate: (exchange) =>
+      withNothingHidden(exchange, () =>
+        checks.once(exchange, exchange.request, () => authenticator.authenticate(exchange)),
+      ),
   };
 }

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { AccessFixture } from '../../support/access/access-fixture.js';
+import { AccessFixture, BASIC, passwordOf, TestIssuer } from '../../support/access/access-fixture.js';
 import * as k8s from '../../support/manifests.js';
 
 const service = (path: string) => ({
@@ -10,10 +10,47 @@ const service = (path: string) => ({
 });
 const REWRITE = { nginx: { locationSnippet: 'rewrite ^/old/(.*)$ /new/$1 last;' } };
 const RULES = ['old', 'new'].map((name) => ({ name, matches: [{ path: { value: `/${name}` } }] }));
+const snippet = (locationSnippet: string) => ({ nginx: { locationSnippet } });
+const authRequest = (directives: string) => ({
+  nginx: {
+    serverSnippets: [
+      { snippet: `location = /check { internal; ${directives} proxy_pass http://login.shop.svc/shared; }` },
+    ],
+    locationSnippet:
+      'set $page $uri; auth_request /check; auth_request_set $user $upstream_http_x_user; proxy_set_header X-User $user;',
+  },
+});
+/** A policy of the ListenerSet, and one of both routes. Only the first route has the rewrite. */
+const CASES: Readonly<Record<string, readonly [object, object?]>> = {
+  'after-snippet': [{ ...snippet('set $unused 1;'), ...service('/shared') }],
+  'after-early-edit': [
+    { phase: 'Early', requestRewriter: [['header', 'append', 'X-Tenant', 'shop']] },
+    service('/shared'),
+  ],
+  'with-auth-snippet': [{ ...service('/shared'), nginx: { authSnippet: 'proxy_set_header X-Tenant shop;' } }],
+  'auth-request': [authRequest('')],
+  'two-logins': [service('/root'), service('/shared')],
+  'path-in-auth-snippet': [
+    { ...service('/shared'), nginx: { authSnippet: 'proxy_set_header X-Page $uri;' } },
+  ],
+  'path-in-auth-request': [authRequest('proxy_set_header X-Page $page;')],
+  'replaced-password': [
+    { authentication: { basic: { ...BASIC, forwardCredentials: true } } },
+    {
+      authentication: {
+        service: {
+          ...service('/token').authentication.service,
+          responseHeaders: ['X-User', 'Authorization'],
+        },
+      },
+    },
+  ],
+};
 
 describe("a login of a request that a snippet's rewrite sends to another rule", function () {
   this.timeout(60_000);
   const fixture = new AccessFixture();
+  const issuer = new TestIssuer();
   let calls: string[] = [];
 
   async function send(name: string, headers = {}): Promise<string[]> {
@@ -28,8 +65,12 @@ describe("a login of a request that a snippet's rewrite sends to another rule", 
     );
     fixture.service('login', ({ url = '', headers }, response) => {
       calls.push(url);
+      const isDenied = headers['x-role'] === 'admin' || headers['x-page'] === '/new/x';
       response
-        .writeHead(headers['x-role'] === 'admin' ? 403 : 200, { 'x-user': url === '/root' ? 'root' : 'ann' })
+        .writeHead(isDenied ? 403 : 200, {
+          'x-user': url === '/root' ? 'root' : 'ann',
+          authorization: 'Bearer a',
+        })
         .end();
     });
     fixture.listenerSet('replaced', undefined, RULES[0]);
@@ -55,6 +96,31 @@ describe("a login of a request that a snippet's rewrite sends to another rule", 
       ...service('/shared'),
       nginx: { authSnippet: 'if ($uri ~ ^/new) { return 403; }' },
     });
+    for (const [name, [above, own]] of Object.entries(CASES)) {
+      const target = { kind: 'ListenerSet', name };
+      fixture.listenerSet(name, undefined, RULES[0]);
+      fixture.object(
+        k8s.httpRoute(`shop/${name}-new`, target, [{ backendRefs: [{ name: 'app', port: 80 }] }]),
+      );
+      fixture.traffic(name, { targetRefs: [{ group: 'gateway.networking.k8s.io', ...target }], ...above });
+      fixture.traffic(name, REWRITE);
+      const targetRefs = [name, `${name}-new`].map((route) => ({
+        group: 'gateway.networking.k8s.io',
+        kind: 'HTTPRoute',
+        name: route,
+      }));
+      if (own) fixture.traffic(name, { targetRefs, ...own });
+    }
+    fixture.listenerSet('tokens', undefined, RULES[0]);
+    const tokens = { kind: 'ListenerSet', name: 'tokens' };
+    fixture.object(k8s.httpRoute('shop/tokens-new', tokens, [{ backendRefs: [{ name: 'app', port: 80 }] }]));
+    fixture.traffic('tokens', {
+      targetRefs: [{ group: 'gateway.networking.k8s.io', ...tokens }],
+      authentication: {
+        jwt: { keys: issuer.keys, tokenFrom: ['header:X-Token', 'query:token'] },
+      },
+    });
+    fixture.traffic('tokens', snippet('rewrite ^/old/(.*)$ /new/$1?token=forged last;'));
     fixture.listenerSet('early', undefined, RULES[0]);
     const parent = { kind: 'ListenerSet', name: 'early' };
     fixture.object(k8s.httpRoute('shop/new', parent, [{ backendRefs: [{ name: 'app', port: 80 }] }]));
@@ -76,6 +142,30 @@ describe("a login of a request that a snippet's rewrite sends to another rule", 
 
   it('is called once if both rules have it, and the backend gets its identity', async () => {
     expect(await send('shared', { 'x-user': 'root' })).to.deep.equal(['/shared', '/new/x ann']);
+  });
+
+  for (const name of ['after-snippet', 'after-early-edit', 'with-auth-snippet', 'auth-request'])
+    it(`is called once if the service would get the same request: ${name}`, async () => {
+      expect(await send(name)).to.deep.equal(['/shared', '/new/x ann']);
+    });
+
+  it('is called once, although a later login has replaced its identity', async () => {
+    expect(await send('two-logins')).to.deep.equal(['/root', '/shared', '/new/x ann']);
+  });
+
+  it('does not verify the password again, which a later login has replaced', async () => {
+    expect(await send('replaced-password', passwordOf('ann'))).to.deep.equal(['/token', '/new/x ann']);
+  });
+
+  for (const name of ['path-in-auth-snippet', 'path-in-auth-request'])
+    it(`is called again if the service gets the new path: ${name}`, async () => {
+      expect(await send(name)).to.deep.equal(['/shared', '/shared', '403']);
+    });
+
+  it('removes an unverified token again, which the rewrite has put back', async () => {
+    const headers = { 'x-token': await issuer.sign({ sub: 'ann', exp: 4_000_000_000 }) };
+    const { body } = await fixture.send({ host: 'tokens.test', path: '/old/x?token=forged', headers });
+    expect(body).to.equal('/new/x undefined');
   });
 
   it('replaces the identity that a later login of the first rule has set', async () => {

@@ -37,6 +37,7 @@ import {
   stripperOf,
 } from '../../../engine/pipeline/exchange/authentication/auth-service.js';
 import { isVerifiedHeader } from '../../../engine/pipeline/exchange/authentication/caller.js';
+import { LoginChecks } from '../../../engine/pipeline/exchange/authentication/login-checks.js';
 import { PROXY_AUTHORIZATION } from '../../../engine/base/http/known-fields.js';
 import { fieldsForService } from '../../../engine/pipeline/exchange/authentication/credentials.js';
 import { setEverySpelling } from '../../../engine/pipeline/exchange/message/field-spellings.js';
@@ -93,6 +94,7 @@ export class ServiceAuthenticator implements Authenticator {
   readonly #options: AuthRequestOptions;
   readonly #decisions = new ExpiringMap<AuthOutcome>(MAX_REMEMBERED);
   readonly #pending = new Map<string, { readonly target: string; readonly decision: Promise<Outcome> }>();
+  readonly #checks = new LoginChecks<Promise<Outcome>>();
   readonly #outage = new OutageCheck();
   readonly #responseHeaders: readonly string[];
   /** The headers by which the service names a user. */
@@ -197,7 +199,9 @@ export class ServiceAuthenticator implements Authenticator {
   #callService(exchange: SnippetExchange, run: AuthSnippetRun | undefined): Promise<Outcome> {
     const head = this.#queryAbout(exchange);
     run?.editRequest(head);
-    return this.#options.failOpen ? this.#sendFailingOpen(exchange, head) : this.#send(exchange, head);
+    return this.#checks.once(exchange, head, () =>
+      this.#options.failOpen ? this.#sendFailingOpen(exchange, head) : this.#send(exchange, head),
+    );
   }
 
   async #sendFailingOpen(exchange: SnippetExchange, head: RequestHead): Promise<Outcome> {

@@ -22,8 +22,6 @@ export interface CompiledControl {
   readonly identityFields?: IdentityFields;
   /** The credentials that an authenticator reads. They are hidden from less trusted steps and from the backend. */
   readonly credentials?: CredentialSource | undefined;
-  /** Set if an authenticator can decide by the path that a snippet has rewritten, and not only by the client's. */
-  readonly readsPath?: boolean;
   /** Whether the control reads the caller or an identity header, and so has to run after authentication. */
   needsIdentity?(isIdentityHeader: (name: string) => boolean): boolean;
   /** The request headers in the key of a rate limit. */
@@ -52,8 +50,6 @@ export interface CompiledControl {
   ownsBackend?(exchange: PipelineExchange): boolean;
   /** Allows the request, responds to it, or suspends it until an external check completes. */
   admit(exchange: PipelineExchange): StepOutcome;
-  /** Like `admit`, but an authenticator that has already checked the request applies that verdict again. */
-  readmit?(exchange: PipelineExchange): StepOutcome;
   /**
    * Whether the control allows a TCP or TLS connection or a UDP session from this address. Undefined if that cannot
    * be determined.

@@ -37,6 +37,7 @@ import { expandIdentity, exportVariables } from './auth-snippet.js';
 import type { SnippetIdentity } from '../../../shared/ir/access-control.js';
 import type { NginxCalls } from '../../../shared/ir/snippet-controls.js';
 import { fieldsForService } from '../../pipeline/exchange/authentication/credentials.js';
+import { LoginChecks } from '../../pipeline/exchange/authentication/login-checks.js';
 import { PROXY_AUTHORIZATION } from '../../base/http/known-fields.js';
 import { copyHeaders } from '../../pipeline/exchange/steps/request-edits.js';
 import { correctDescription } from '../../pipeline/exchange/authentication/request-description.js';
@@ -47,6 +48,8 @@ export class SnippetAuthenticator implements Authenticator {
   readonly strip: Authenticator['strip'];
   readonly #control: NginxCalls<string> & SnippetIdentity;
   readonly #services: ControlServices;
+  /** By the origin of `proxy_pass`. */
+  readonly #checks = new Map<string, LoginChecks<Promise<AuthOutcome>>>();
 
   constructor(control: NginxCalls<string> & SnippetIdentity, services: ControlServices) {
     this.#control = control;
@@ -193,7 +196,11 @@ export class SnippetAuthenticator implements Authenticator {
     const head = toSubrequest(path, selection, isPage);
     setAuthority(head, passedAuthority(pass, selection) ?? '');
     const { wheel } = this.#services;
-    return callAuthService(state.exchange, { upstream, wheel, head, needsBody: () => isPage });
+    const call = () => callAuthService(state.exchange, { upstream, wheel, head, needsBody: () => isPage });
+    if (isPage) return call();
+    return this.#checks
+      .getOrInsertComputed(pass.origin, () => new LoginChecks())
+      .once(state.exchange, head, call);
   }
 }
 

@@ -13,6 +13,7 @@ import {
   type RuleStep,
   TRUST_LEVELS,
 } from '../../../../shared/ir/request-order.js';
+import { expectReroute } from '../../exchange/authentication/login-checks.js';
 import { CONTINUE } from '../../exchange/steps/step-outcome.js';
 import type { RequestStep } from '../../exchange/exchange.js';
 import type { CompiledFilters } from '../../filters/compile-filters.js';
@@ -79,37 +80,31 @@ export class StepInteractions {
   #control(step: RuleControl, position: number): RequestStep {
     if (step.role === 'limit') return this.#limit(step, position);
     const slot = this.#slotOf(step.key);
-    if (step.role === 'authenticator') return this.#login(step, position, slot);
+    if (step.role === 'authenticator') return this.#login(position, this.#keepingUrl(step, slot));
     const isEarly = step.phase === 'Early';
     const own = this.#keepingUrl(step, isEarly ? this.#reroutable(step, position, slot) : slot);
     if (isTricksterFilter(step)) return this.#recorded(position, this.#tricksterFilter(step, position, own));
     return isEarly ? this.#recorded(position, own) : own;
   }
 
-  /**
-   * A snippet can send the request to another rule that has the same login. That login reuses its verdict if it would
-   * check the same request again: the same steps precede it, and none of them can edit the request by its path.
-   */
-  #login(step: RuleControl, position: number, slot: ControlSlot): RequestStep {
-    const run = this.#keepingUrl(step, slot);
-    const earlier = controlsOf(this.#steps.slice(0, position));
-    if (earlier.some(({ role, phase }) => phase === 'Early' || role === 'router')) return run;
-    const editors = earlier.filter(({ role }) => role === 'guard' || role === 'authenticator');
-    const pass = [...editors, step].map(({ key }) => key).join();
-    const again = this.#keepingUrl(step, {
-      run: (exchange) => slot.control?.readmit?.(exchange) ?? slot.run(exchange),
-    });
+  #login(position: number, login: RequestStep): RequestStep {
+    if (!this.#mayRerouteAfter(position)) return login;
     return {
-      run: (exchange) =>
-        (slot.control?.readsPath === true || exchange.isFirstPass(pass) ? run : again).run(exchange),
+      run: (exchange) => {
+        expectReroute(exchange);
+        return login.run(exchange);
+      },
     };
   }
 
   /** An `Early` step may precede a snippet, which can send the request to another rule that has the same step. */
   #reroutable(step: RuleControl, position: number, run: RequestStep): RequestStep {
     const once = step.stage === 'request' ? rewritingUrlOnce(step.key, run) : run;
-    const mayReroute = controlsOf(this.#steps.slice(position)).some(({ role }) => role === 'router');
-    return mayReroute ? undoneOnReroute(once) : once;
+    return this.#mayRerouteAfter(position) ? undoneOnReroute(once) : once;
+  }
+
+  #mayRerouteAfter(position: number): boolean {
+    return controlsOf(this.#steps.slice(position)).some(({ role }) => role === 'router');
   }
 
   /** Credentials and unverified identity headers are hidden from a TricksterFilter. */

@@ -21,7 +21,6 @@ export class AuthenticationGuard {
   readonly #authenticator: Authenticator;
   readonly #isObserver: boolean;
   readonly #responseEdits = new Slot<(fields: Fields) => void>();
-  readonly #verdict = new Slot<Verdict>();
 
   /** With `isObserver`, the guard identifies the caller but denies no request. */
   constructor(authenticator: Authenticator, isObserver = false) {
@@ -33,11 +32,6 @@ export class AuthenticationGuard {
 
   admit(exchange: AuthExchange): StepOutcome {
     return this.enforce(exchange, this.#authenticator.authenticate(exchange));
-  }
-
-  /** Applies the verdict that the request already has, so that its identity replaces what later steps have set. */
-  readmit(exchange: AuthExchange): StepOutcome {
-    return this.enforce(exchange, this.#verdict.get(exchange) ?? this.#authenticator.authenticate(exchange));
   }
 
   enforce(exchange: AuthExchange, verdict: Verdict | Promise<Verdict>): StepOutcome {
@@ -71,7 +65,6 @@ export class AuthenticationGuard {
       refuse(exchange, verdict);
       return false;
     }
-    this.#verdict.set(exchange, verdict);
     if (verdict.allowed) this.#introduce(exchange, verdict);
     else this.identityFields.removeFrom(exchange.request.fields);
     return true;

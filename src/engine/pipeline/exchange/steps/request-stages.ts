@@ -1,5 +1,6 @@
 import { type Failure, failureOf } from '../gateway-responses/failure.js';
 import { type BackendCheck, BackendChecks, type CheckedRequest } from '../backend/backend-checks.js';
+import { keepFormerIdentity } from '../authentication/login-checks.js';
 import { RequestFailover } from '../backend/request-failover.js';
 import { alignWithClient } from '../client-address/resolve-client.js';
 import { PASS, FETCH } from '../caching/response-cache.js';
@@ -121,6 +122,7 @@ export class RequestStages {
       return false;
     }
     this.#mirrors = undefined;
+    keepFormerIdentity(exchange);
     this.#enter(found);
     return true;
   }
