@@ -11,13 +11,14 @@ export function headerEditsOf(part: unknown, field: 'proxyHeaders' | 'inputHeade
   return [...(settings[field] ?? []), ...Object.values(part).flatMap((one) => headerEditsOf(one, field))];
 }
 
+export function variableOfHeader(name: string): string {
+  return `http_${name.toLowerCase().replaceAll('-', '_')}`;
+}
+
 /** The variable with which a snippet reads the identity of `login`. Directives that run after all logins do not count. */
 export function identityVariableOf(snippet: unknown, login: AccessControl): string | undefined {
   if (login.type !== 'authentication') return undefined;
-  const headers = identityHeadersOfLogin(login).map(
-    (name) => `http_${name.toLowerCase().replaceAll('-', '_')}`,
-  );
-  return ['remote_user', ...headers].find((variable) =>
+  return ['remote_user', ...identityHeadersOfLogin(login).map(variableOfHeader)].find((variable) =>
     someField(
       snippet,
       (field, value) =>

@@ -128,8 +128,8 @@ function overlap(a: readonly string[] | undefined, b: readonly string[] | undefi
 }
 
 const orderOf = (first: Step, second: Step): string => `runs ${first.title} before ${second.title}`;
-const note = (message: string): readonly Finding[] => [['note', message]];
-const warning = (message: string): readonly Finding[] => [['warning', message]];
+export const note = (message: string): readonly Finding[] => [['note', message]];
+export const warning = (message: string): readonly Finding[] => [['warning', message]];
 
 /** Two steps of one kind, owner and phase. Annotations cannot be merged with a policy, so there is no edit to name. */
 function byAge(

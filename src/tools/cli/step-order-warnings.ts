@@ -3,6 +3,7 @@ import { withoutSection } from '../../shared/formats/object-keys.js';
 import type { FileProblem } from '../../control-plane/files/file-problem.js';
 import type { FilesState } from '../../control-plane/files/files-state.js';
 import { locate } from '../../control-plane/files/tracked-object.js';
+import { variableOfHeader } from '../../control-plane/translation/snippet-headers.js';
 import { titleOf } from '../../controls/definitions.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
 import {
@@ -24,8 +25,7 @@ import {
 import { someField } from '../../shared/util/some-field.js';
 import { routeId } from '../../operations/diagnostics/object-ids.js';
 import { isSeenBy, pathsOf } from '../../shared/ir/merge-guards.js';
-import type { FilterControl } from '../../controls/filter/config.js';
-import { type ControlOf, type Finding, orderNotes } from './order-notes.js';
+import { type ControlOf, type Finding, note, orderNotes, warning } from './order-notes.js';
 
 /** Narrower than `isCredentialName`, because a warning fails `--strict`. */
 const CREDENTIAL_NAME = /^(authorization|cookie)$|(token|api-?key|secret)$/;
@@ -90,7 +90,7 @@ function listedTwice(rule: HttpRule, controlOf: ControlOf): readonly string[] {
   });
 }
 
-/** Filters that change what a later guard reads. Only what is rarely intended is a warning, and the rest a note. */
+/** Filters that change what a later guard reads. Their author has listed them so, and only a changed credential is a warning. */
 function editsBeforeGuards(rule: HttpRule, controlOf: ControlOf): readonly Finding[] {
   return pathsOf(rule).flatMap((path) =>
     path.flatMap((guard, position) =>
@@ -100,14 +100,11 @@ function editsBeforeGuards(rule: HttpRule, controlOf: ControlOf): readonly Findi
             ? rewriteBefore(step, guard, controlOf)
             : beforeService(step, guard, controlOf);
         const filter = listedFilter(guard, controlOf);
-        if (!filter || step.type !== 'rewrite' || !step.path) return [];
-        const checksPath = /\b(pathname|href)\b/.test(filter.code) && responsesOf(filter) > 0;
-        return [
-          [
-            checksPath ? 'warning' : 'note',
-            `rewrites the path before ${titleOf(filter)}. This can open access if the filter checks the client's path: list it first in that case`,
-          ],
-        ];
+        return filter && step.type === 'rewrite' && step.path
+          ? note(
+              `rewrites the path before ${titleOf(filter)}. This can open access if the filter checks the client's path: list it first in that case`,
+            )
+          : [];
       }),
     ),
   );
@@ -142,48 +139,26 @@ function beforeService(
 ): readonly Finding[] {
   const filter = listedFilter(step, controlOf);
   if (filter)
-    return [
-      [
-        mayServeContent(filter) ? 'warning' : 'note',
-        `runs ${titleOf(filter)} before ExternalAuth. This can open access: its own responses need no login, and the service checks its edits. Unless that is intended, list ExternalAuth first`,
-      ],
-    ];
+    return note(
+      `runs ${titleOf(filter)} before ExternalAuth. This can open access: its own responses need no login, and the service checks its edits. Unless that is intended, list ExternalAuth first`,
+    );
   if (!isSeenBy(service, step)) return [];
   if (step.type !== 'request-headers') return [URL_BEFORE_SERVICE];
   const names = modifiedHeaders(step).filter((name) => name === 'host' || receivesHeader(service, name));
   const changes = `changes ${names.join(', ')} before ExternalAuth`;
   return names.some((name) => CREDENTIAL_NAME.test(name))
-    ? [
-        [
-          'warning',
-          `${changes}, so the service does not check the client's credentials. This can open access, or deny every user. List ExternalAuth first`,
-        ],
-      ]
-    : [
-        [
-          'note',
-          `${changes}. This can open access if the service expects the client's value: list ExternalAuth first in that case`,
-        ],
-      ];
+    ? warning(
+        `${changes}, so the service does not check the client's credentials. This can open access, or deny every user. List ExternalAuth first`,
+      )
+    : note(
+        `${changes}. This can open access if the service expects the client's value: list ExternalAuth first in that case`,
+      );
 }
 
 /** Undefined unless the step is an ExtensionRef whose filter has `onRequest`. */
-function listedFilter(step: RuleControl | HttpFilter, controlOf: ControlOf): FilterControl | undefined {
-  return step.type === 'control' && step.isListed === true ? requestFilter(step, controlOf) : undefined;
-}
-
-function requestFilter({ key }: RuleControl, controlOf: ControlOf): FilterControl | undefined {
-  const control = controlOf(key);
+function listedFilter(step: RuleControl | HttpFilter, controlOf: ControlOf): AccessControl | undefined {
+  const control = step.type === 'control' && step.isListed === true ? controlOf(step.key) : undefined;
   return control?.type === 'filter' && control.hooks.includes('onRequest') ? control : undefined;
-}
-
-/** An estimate from the source text, which decides only between a warning and a note. */
-function responsesOf({ code }: FilterControl): number {
-  return code.match(/\bResponse\s*[.(]/g)?.length ?? 0;
-}
-
-function mayServeContent(filter: FilterControl): boolean {
-  return responsesOf(filter) > (filter.code.match(/\bstatus:\s*[45]\d\d\b/g)?.length ?? 0);
 }
 
 function unverifiedIdentities(rule: HttpRule, controlOf: ControlOf): readonly string[] {
@@ -202,7 +177,7 @@ function unverifiedIdentities(rule: HttpRule, controlOf: ControlOf): readonly st
   const names = [...(isLate ? [] : ofRule), ...ofBackends].flatMap((one) => one.allowedResponseHeaders);
   const snippets = names.length === 0 ? [] : snippetsOf(rule, controlOf);
   for (const name of names) {
-    const variable = `http_${name.toLowerCase().replaceAll('-', '_')}`;
+    const variable = variableOfHeader(name);
     if (someField(snippets, (field, value) => field === 'variable' && value === variable))
       messages.push(
         `has a snippet that reads $${variable} before ExternalAuth sets ${name}, so it does not get the service's value. Have the backend read ${name} itself`,

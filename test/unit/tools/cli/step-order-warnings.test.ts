@@ -34,7 +34,6 @@ const route = (filters: string, ofBackend = '', parent = 'name: web'): string =>
     `parentRefs: [{${parent}}], rules: [{filters: [${filters}], backendRefs: [{${APP}, filters: [${ofBackend}]}]}]`,
   );
 const REWRITE = '{type: URLRewrite, urlRewrite: {path: {type: ReplaceFullPath, replaceFullPath: /a}}}';
-const OTHER = SCRIPT.replace('name: f', 'name: g');
 const other = (body: string): string =>
   object('TricksterFilter', 'g', `source: 'export function onRequest({ url }) { ${body} }'`);
 const BLOCKER = other('if (url.pathname === "/admin") return new Response("", { status: 403 });');
@@ -99,18 +98,6 @@ describe('steps that see other data than expected', () => {
       'a token for the service',
       'changes authorization before',
       route(`${TAG.replace('X-Tag', 'Authorization')}, ${AUTH}`),
-    ],
-    [
-      'a filter that serves content before the login',
-      'need no login',
-      route(OTHER, AUTH),
-      other('return new Response("link");'),
-    ],
-    [
-      'a rewrite before a filter that checks the path',
-      'rewrites the path before',
-      route(`${REWRITE}, ${OTHER}`),
-      BLOCKER,
     ],
     [
       'a limit by the identity of a backendRef',
@@ -208,6 +195,8 @@ describe('steps that see other data than expected', () => {
 
   for (const [note, ...objects] of [
     ['before ExternalAuth. This can open access', route(`${REWRITE}, ${AUTH}`)],
+    ['need no login', route(SCRIPT, AUTH)],
+    ['rewrites the path before', route(`${REWRITE}, ${SCRIPT}`)],
     [
       'the mirror gets no header that the filter sets',
       route(SCRIPT),

@@ -1,17 +1,17 @@
 /**
- * Wraps each step that must see an earlier or a filtered version of the request. Every step still runs once, and the
- * steps of an ordinary rule are returned unchanged.
+ * Wraps each step that must see an earlier or a filtered version of the request. The steps of an ordinary rule are
+ * returned unchanged.
  */
 import { type ExternalAuth, type HttpFilter, receivesHeader } from '../../../../shared/ir/http-filter.js';
 import {
   authenticates,
   controlsOf,
   isControl,
+  isLessTrusted,
   isTricksterFilter,
   type RuleControl,
   type RuleFilter,
   type RuleStep,
-  TRUST_LEVELS,
 } from '../../../../shared/ir/request-order.js';
 import { expectReroute } from '../../exchange/authentication/login-checks.js';
 import { CONTINUE } from '../../exchange/steps/step-outcome.js';
@@ -179,9 +179,9 @@ export class StepInteractions {
     );
   }
 
-  #keepingUrl({ owner }: RuleControl, run: RequestStep): RequestStep {
+  #keepingUrl(step: RuleControl, run: RequestStep): RequestStep {
     const routers = controlsOf(this.#steps)
-      .filter((one) => one.role === 'router' && TRUST_LEVELS.indexOf(one.owner) > TRUST_LEVELS.indexOf(owner))
+      .filter((one) => one.role === 'router' && isLessTrusted(step, one.owner))
       .map(({ key }) => this.#slotOf(key));
     return keepingUrlOf(routers, run);
   }
