@@ -172,7 +172,8 @@ describe('generated settings that are split among policies in several ways', fun
     'if ($uri = /page) { return 200 page; }',
     'if ($http_x_crawler) { return 403; }',
     'if ($http_x_user = bob) { return 403; }',
-  ].map((locationSnippet) => ({ nginx: { locationSnippet } }));
+  ] as const;
+  const anySnippet = () => ({ nginx: { locationSnippet: dice.pick(...SNIPPETS) } });
   const isLogin = (part: object): boolean => 'authentication' in part;
   /** Beside a snippet, a ListenerSet's header list also sees the user of a route's login. */
   const isBan = (part: object, kind: string): boolean => part === PARTS['banned'] && kind === 'ListenerSet';
@@ -201,13 +202,13 @@ describe('generated settings that are split among policies in several ways', fun
       );
       // A snippet precedes the logins of its own policy and follows the others, so a login stays with its snippet.
       const kept = parts.filter((part) => isLogin(part) && dice.chance(50));
-      const snippets = dice.chance(60) ? [[dice.pick(...SNIPPETS), ...kept]] : [];
+      const snippets = dice.chance(60) ? [[anySnippet(), ...kept]] : [];
       const isKept = (part: object): boolean => snippets.flat().includes(part);
       return {
         kind,
         phase: dice.pick('Early', 'Late'),
         parts: parts.filter((part) => !isKept(part)),
-        snippets: parts.some(isKept) ? [...snippets, [dice.pick(...SNIPPETS)]] : snippets,
+        snippets: parts.some(isKept) ? [...snippets, [anySnippet()]] : snippets,
       };
     }),
   }));
