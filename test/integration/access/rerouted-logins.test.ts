@@ -86,11 +86,13 @@ describe("a login of a request that a snippet's rewrite sends to another rule", 
       'role',
       `export function onRequest({ url, headers }) { if (url.pathname.startsWith('/new')) headers.set('x-role', 'admin'); }`,
     );
-    for (const name of ['shared', 'two', 'auth-snippet']) {
+    for (const name of ['shared', 'two', 'auth-snippet', 'new-user']) {
       fixture.route(name, RULES);
       fixture.traffic(name, REWRITE);
     }
     fixture.traffic('shared', service('/shared'));
+    fixture.traffic('new-user', service('/shared'));
+    fixture.traffic('new-user/new', { authentication: { basic: { ...BASIC, userHeader: 'X-User' } } });
     for (const rule of ['old', 'new']) fixture.traffic(`two/${rule}`, service(`/${rule}`));
     fixture.traffic('auth-snippet', {
       ...service('/shared'),
@@ -176,11 +178,15 @@ describe("a login of a request that a snippet's rewrite sends to another rule", 
     expect(await send('two')).to.deep.equal(['/old', '/new', '/new/x ann']);
   });
 
+  it('is called again if a login of the other rule has verified a user for it', async () => {
+    expect(await send('new-user', passwordOf('ann'))).to.deep.equal(['/shared', '/shared', '/new/x ann']);
+  });
+
   it('decides again if its auth-snippet can read the new path', async () => {
     expect(await send('auth-snippet')).to.deep.equal(['/shared', '403']);
   });
 
-  it('is called again if an Early filter can edit the request by the new path', async () => {
+  it('is called again if an Early filter edits the request by the new path', async () => {
     expect(await send('early')).to.deep.equal(['/shared', '/shared', '403']);
   });
 });
