@@ -1,10 +1,10 @@
 /**
- * While a new route waits, its requests go where they went before. That is unsafe if a served route has just lost or gained
- * a match for them: a broader route could get requests that the old or the new route protects. So a waiting route
+ * While a new route waits, its requests go where they went before. That is unsafe if what serves them has just changed: a
+ * broader route could get requests that the old or the new route protects. So a waiting route
  *
  * - is served at once if it is only a rename: its rules were just lost, it has their policies, and no other lost match that
  *   it overlaps is still missing;
- * - otherwise refuses its requests if it overlaps a match that was just lost or gained.
+ * - otherwise refuses its requests if it overlaps a rule that was just removed, added or edited, or that has lost a policy.
  */
 import { appendTo } from '../../shared/util/collections/collections.js';
 import { lazy, perObject } from '../../shared/util/lazy.js';
@@ -14,7 +14,9 @@ import type { AnyRoute } from '../graph/nodes/kind-resolver.js';
 import { selects } from '../graph/references/label-selector.js';
 import { matchesOf, overlapTest, type RouteMatch } from './route-matches.js';
 
-type Policies = ClusterSnapshot['TricksterTrafficPolicy'];
+interface Policies {
+  values(): Iterable<TricksterTrafficPolicy>;
+}
 
 interface Change {
   readonly match: RouteMatch;
@@ -23,65 +25,110 @@ interface Change {
   readonly policies: ReadonlySet<string> | undefined;
 }
 
+export interface NamespaceRoutes {
+  readonly waiting: readonly AnyRoute[];
+  readonly served: readonly AnyRoute[];
+}
+
 export interface Verdicts {
-  readonly served: ReadonlySet<AnyRoute>;
+  readonly renamed: ReadonlySet<AnyRoute>;
   readonly refusing: ReadonlySet<AnyRoute>;
 }
 
-/** The matches that the served routes of one namespace have lost or gained. */
+/** What has just changed about the served routes of one namespace. An edited rule is both lost and gained. */
 export class ChangedMatches {
-  /** Both are by signature, oldest first. */
+  /** All three are oldest first. Matches are by signature. */
   readonly #lost = new Map<string, Change>();
   readonly #gained = new Map<string, Change>();
+  readonly #formerPolicies = new Map<TricksterTrafficPolicy, { readonly atMs: number }>();
 
   get isEmpty(): boolean {
-    return this.#lost.size + this.#gained.size === 0;
+    return this.#lost.size + this.#gained.size + this.#formerPolicies.size === 0;
   }
 
   /** `old` or `next` is undefined if the route is not served then. `before` has the policies of `old`. */
-  note(old: AnyRoute | undefined, next: AnyRoute | undefined, before: ClusterSnapshot, atMs: number): void {
-    for (const match of onlyIn(old, next)) {
-      const policies = hasForeignRestriction(match, before)
-        ? undefined
-        : policiesOf(match, before.TricksterTrafficPolicy);
+  noteRoute(
+    old: AnyRoute | undefined,
+    next: AnyRoute | undefined,
+    before: ClusterSnapshot,
+    atMs: number,
+  ): void {
+    const { TricksterTrafficPolicy: all } = before;
+    for (const match of changedIn(old, next, all)) {
+      const policies = hasForeignRestriction(match, before) ? undefined : policiesOf(match, all);
       append(this.#lost, { match, atMs, policies });
     }
-    for (const match of onlyIn(next, old)) append(this.#gained, { match, atMs, policies: undefined });
+    for (const match of changedIn(next, old, all)) append(this.#gained, { match, atMs, policies: undefined });
+  }
+
+  /** Notes the version of a policy that was edited or deleted. */
+  notePolicy(policy: TricksterTrafficPolicy, atMs: number): void {
+    this.#formerPolicies.set(policy, { atMs });
   }
 
   dropUntil(timeMs: number): void {
-    for (const changes of [this.#lost, this.#gained])
-      for (const [signature, { atMs }] of changes) {
+    const all: readonly Map<unknown, { readonly atMs: number }>[] = [
+      this.#lost,
+      this.#gained,
+      this.#formerPolicies,
+    ];
+    for (const changes of all)
+      for (const [key, { atMs }] of changes) {
         if (atMs > timeMs) break;
-        changes.delete(signature);
+        changes.delete(key);
       }
   }
 
-  /** @param existing returns the served and the waiting routes of the namespace. */
-  judge(waiting: readonly AnyRoute[], existing: () => readonly AnyRoute[], policies: Policies): Verdicts {
+  judge({ waiting, served }: NamespaceRoutes, policies: Policies): Verdicts {
+    const renamed = this.#takeRenamed({ waiting, served }, policies);
+    const current = [...served, ...renamed].flatMap(matchesOf);
+    const former = new Set(this.#formerPolicies.keys());
+    const lost = matchesIn(this.#lost);
+    const overlapsChange = overlapTest([
+      ...lost,
+      ...matchesIn(this.#gained),
+      ...current.filter(
+        (match) => former.size > 0 && !policiesOf(match, former).isSubsetOf(policiesOf(match, policies)),
+      ),
+    ]);
+    // A hostname that has lost its last route leaves all its paths to a wildcard.
+    const lostHostnames = hostnamesOf(lost).difference(hostnamesOf(current));
+    const refuses = (match: RouteMatch): boolean =>
+      lostHostnames.has(match.hostname) || overlapsChange(match);
+    return { renamed, refusing: new Set(waiting.filter((route) => matchesOf(route).some(refuses))) };
+  }
+
+  /** The matches of these routes are then no longer lost. */
+  #takeRenamed({ waiting, served }: NamespaceRoutes, policies: Policies): ReadonlySet<AnyRoute> {
     const overlapsMissing = lazy(() => {
-      const keys = new Set(existing().flatMap((route) => matchesOf(route).map(({ key }) => key)));
+      const keys = new Set([...waiting, ...served].flatMap(matchesOf).map(({ key }) => key));
       return overlapTest(matchesIn(this.#lost).filter(({ key }) => !keys.has(key)));
     });
     const isRenamed = (match: RouteMatch): boolean =>
       this.#lost.get(match.signature)?.policies?.isSubsetOf(policiesOf(match, policies)) === true &&
       !overlapsMissing()(match);
-    const served = new Set<AnyRoute>();
+    const renamed = new Set<AnyRoute>();
     for (const route of waiting) {
       const matches = matchesOf(route);
       if (matches.length === 0 || !matches.every(isRenamed)) continue;
-      served.add(route);
-      // These matches are no longer lost.
+      renamed.add(route);
       for (const { signature } of matches) this.#lost.delete(signature);
     }
-    const overlapsChange = overlapTest([...matchesIn(this.#lost), ...matchesIn(this.#gained)]);
-    return { served, refusing: new Set(waiting.filter((route) => matchesOf(route).some(overlapsChange))) };
+    return renamed;
   }
 }
 
-function onlyIn(route: AnyRoute | undefined, other: AnyRoute | undefined): readonly RouteMatch[] {
-  const keys = new Set(other && matchesOf(other).map(({ key }) => key));
-  return route ? matchesOf(route).filter(({ key }) => !keys.has(key)) : [];
+/** The matches of `route` that `other` does not have with the same rule, and with their policies. */
+function changedIn(
+  route: AnyRoute | undefined,
+  other: AnyRoute | undefined,
+  policies: Policies,
+): readonly RouteMatch[] {
+  const others = new Map(other && matchesOf(other).map((match) => [match.signature, match]));
+  return (route ? matchesOf(route) : []).filter((match) => {
+    const same = others.get(match.signature);
+    return !same || !policiesOf(match, policies).isSubsetOf(policiesOf(same, policies));
+  });
 }
 
 function append(changes: Map<string, Change>, change: Change): void {
@@ -91,6 +138,10 @@ function append(changes: Map<string, Change>, change: Change): void {
 
 function matchesIn(changes: ReadonlyMap<string, Change>): readonly RouteMatch[] {
   return Array.from(changes.values(), ({ match }) => match);
+}
+
+function hostnamesOf(matches: readonly RouteMatch[]): ReadonlySet<string> {
+  return new Set(matches.filter(({ protocol }) => protocol === 'HTTP').map(({ hostname }) => hostname));
 }
 
 /** The settings of other implementations' policies are not known, so they cannot be compared. */

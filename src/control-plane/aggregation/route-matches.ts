@@ -1,6 +1,9 @@
 /** Lists the matches of a route as it is written, and finds those that can receive the same request. */
+import { literalStartOf } from '../../shared/formats/regex/pattern-structure.js';
 import { perObject } from '../../shared/util/lazy.js';
+import type { GrpcMethodMatch } from '../apis/gateway/grpc-route.js';
 import { requiredPoliciesOf } from '../apis/ingress/required-policies-annotation.js';
+import type { UnsupportedValue } from '../apis/unsupported-value.js';
 import type { AnyRoute } from '../graph/nodes/kind-resolver.js';
 import { hostnameChain } from '../graph/references/hostname.js';
 
@@ -8,8 +11,10 @@ import { hostnameChain } from '../graph/references/hostname.js';
 export interface RouteMatch {
   readonly route: AnyRoute;
   readonly ruleName: string | undefined;
+  /** `HTTP`, which includes gRPC, or the kind of any other route. */
+  readonly protocol: string;
   readonly hostname: string;
-  /** The segments with which each of its paths begins, in lower case. */
+  /** The segments with which each of its paths begins, in lower case. An empty one ends an exact path. */
   readonly segments: readonly string[];
   /** The parent, the hostname and the match. */
   readonly key: string;
@@ -19,7 +24,7 @@ export interface RouteMatch {
 
 interface Match {
   readonly path?: { readonly type: unknown; readonly value: string };
-  readonly method?: unknown;
+  readonly method?: string | UnsupportedValue | GrpcMethodMatch;
 }
 
 interface Rule {
@@ -29,6 +34,7 @@ interface Rule {
 
 export const matchesOf = perObject((route: AnyRoute): readonly RouteMatch[] => {
   const { kind, spec } = route;
+  const protocol = kind === 'HTTPRoute' || kind === 'GRPCRoute' ? 'HTTP' : kind;
   const hostnames = orDefault('hostnames' in spec ? spec.hostnames : [], '');
   const parents = orDefault<object>(spec.parentRefs ?? [], {});
   const requiresPolicy = requiredPoliciesOf(route.metadata) !== undefined;
@@ -41,7 +47,7 @@ export const matchesOf = perObject((route: AnyRoute): readonly RouteMatch[] => {
       return parents.flatMap((parent) =>
         hostnames.map((hostname) => {
           const key = JSON.stringify([kind, parent, hostname, match]);
-          return { route, ruleName, hostname, segments, key, signature: key + behavior };
+          return { route, ruleName, protocol, hostname, segments, key, signature: key + behavior };
         }),
       );
     });
@@ -52,10 +58,15 @@ function orDefault<T>(items: readonly T[], fallback: T): readonly T[] {
   return items.length > 0 ? items : [fallback];
 }
 
-/** A regular expression counts as matching every path. */
-function segmentsOf({ path }: Match): readonly string[] {
-  if (!path || path.type === 'RegularExpression') return [];
-  return path.value.toLowerCase().split('/').filter(Boolean);
+function segmentsOf({ path, method }: Match): readonly string[] {
+  const split = (text: string): readonly string[] => text.toLowerCase().split('/');
+  if (typeof method === 'object' && 'service' in method && method.type === 'Exact')
+    return split(method.service);
+  if (!path) return [];
+  // The last segment of an expression's literal start may be incomplete.
+  if (path.type === 'RegularExpression')
+    return split(literalStartOf(path.value, true)).slice(0, -1).filter(Boolean);
+  return [...split(path.value).filter(Boolean), ...(path.type === 'Exact' ? [''] : [])];
 }
 
 /**
@@ -64,12 +75,14 @@ function segmentsOf({ path }: Match): readonly string[] {
  */
 export function overlapTest(matches: readonly RouteMatch[]): (match: RouteMatch) => boolean {
   const pathsByHost = new PrefixTree<PrefixTree<true>>();
-  for (const { hostname, segments } of matches)
-    pathsByHost.add(hostnameChain(hostname).toReversed(), () => new PrefixTree()).add(segments, () => true);
-  return ({ hostname, segments }) =>
-    pathsByHost
-      .overlapping(hostnameChain(hostname).toReversed())
-      .some((paths) => paths.overlapping(segments).some(Boolean));
+  const hostOf = ({ protocol, hostname }: RouteMatch): readonly string[] => [
+    protocol,
+    ...hostnameChain(hostname).toReversed(),
+  ];
+  for (const match of matches)
+    pathsByHost.add(hostOf(match), () => new PrefixTree()).add(match.segments, () => true);
+  return (match) =>
+    pathsByHost.overlapping(hostOf(match)).some((paths) => paths.overlapping(match.segments).some(Boolean));
 }
 
 class PrefixTree<T> {

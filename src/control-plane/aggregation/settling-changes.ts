@@ -93,6 +93,8 @@ export class SettlingChanges {
   }
 
   #followObject(old: AnyObject | undefined, next: AnyObject | undefined): void {
+    if (old && isOfKind('TricksterTrafficPolicy', old))
+      this.#matchesIn(namespaceOf(old)).notePolicy(old, this.#nowMs);
     if (old && next && old.metadata.uid === next.metadata.uid) {
       this.#edit(old, next);
       return;
@@ -118,7 +120,7 @@ export class SettlingChanges {
     const waiting = changes?.get(idOf(next));
     if (waiting?.type === 'new route')
       changes?.set(idOf(next), { ...waiting, object: { ...next, isPending: true } });
-    else this.#matchesIn(namespaceOf(old)).note(old, next, this.#result, this.#nowMs);
+    else this.#matchesIn(namespaceOf(old)).noteRoute(old, next, this.#result, this.#nowMs);
   }
 
   #delete(object: AnyObject): void {
@@ -126,7 +128,7 @@ export class SettlingChanges {
     // A route that was still waiting has never been served.
     if (changes.delete(idOf(object))) return;
     if (isRoute(object))
-      this.#matchesIn(namespaceOf(object)).note(object, undefined, this.#result, this.#nowMs);
+      this.#matchesIn(namespaceOf(object)).noteRoute(object, undefined, this.#result, this.#nowMs);
     if (!isOfKind('TricksterTrafficPolicy', object) || !restrictsAccess(object)) return;
     const deleted = { ...object, isDeleted: true };
     changes.set(idOf(object), { type: 'deleted policy', object: deleted, dueMs: this.#latestMs });
@@ -173,7 +175,7 @@ export class SettlingChanges {
         this.#outdated.add(change.type === 'deleted foreign policy' ? FOREIGN : change.object.kind);
         // Other routes of the namespace still wait.
         if (change.type === 'new route' && settlesAtMs > this.#nowMs)
-          this.#matchesIn(name).note(undefined, change.object, this.#result, this.#nowMs);
+          this.#matchesIn(name).noteRoute(undefined, change.object, this.#result, this.#nowMs);
       }
       if (settlesAtMs <= this.#nowMs) this.#namespaces.delete(name);
     }
@@ -203,15 +205,17 @@ export class SettlingChanges {
       const waiting = [...changes.values()].filter((one) => one.type === 'new route');
       if (matches.isEmpty) this.#changedMatches.delete(name);
       if (waiting.length === 0) continue;
-      const { served, refusing } = matches.judge(
-        waiting.map(({ object }) => object),
-        () => routes().get(name) ?? [],
+      const { renamed, refusing } = matches.judge(
+        {
+          waiting: waiting.map(({ object }) => object),
+          served: (routes().get(name) ?? []).filter((route) => !changes.has(idOf(route))),
+        },
         policies(),
       );
       for (const change of waiting) {
         const { object } = change;
         const holdsMatches = refusing.has(object);
-        if (served.has(object)) changes.delete(idOf(object));
+        if (renamed.has(object)) changes.delete(idOf(object));
         else if (holdsMatches === (object.holdsMatches ?? false)) continue;
         else changes.set(idOf(object), { ...change, object: { ...object, holdsMatches } });
         this.#outdated.add(object.kind);

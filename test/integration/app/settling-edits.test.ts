@@ -28,6 +28,27 @@ describe('a change of several objects, while new routes wait for their policies'
   const withSpec = (object: ReturnType<typeof route>, spec: object) => merged(object, { spec }) as object;
   const TWO_PARENTS = { parentRefs: [{ name: 'gw' }, { name: 'gw', sectionName: 'http' }] };
   const BLOCKED = { rules: [{ matches: [{ path: { value: '/admin' } }] }] };
+  const matching = (name: string, type: string, value: string) =>
+    withSpec(route(name, []), {
+      rules: [{ matches: [{ path: { type, value } }], backendRefs: [{ name: 'web', port: 80 }] }],
+    });
+  const grpc = (service: string) =>
+    k8s.manifest('GRPCRoute', 'shop/z', {
+      parentRefs: [{ name: 'gw' }],
+      hostnames: ['shop.test'],
+      rules: [{ matches: [{ method: { service } }], backendRefs: [{ name: 'web', port: 80 }] }],
+    });
+  const TCP = k8s.manifest('TCPRoute', 'shop/tcp', {
+    parentRefs: [{ name: 'gw' }],
+    rules: [{ backendRefs: [{ name: 'web', port: 80 }] }],
+  });
+  const WILDCARD = withSpec(route('w', ['all']), { hostnames: ['*.test'] });
+  const SELECTING = k8s.manifest('TricksterTrafficPolicy', 'shop/p', {
+    targetSelectors: [{ kind: 'HTTPRoute', matchLabels: { acl: 'office' } }],
+    ...DENY,
+  });
+  const labeled = (object: object, labels: object = { acl: 'office' }) =>
+    merged(object, { metadata: { labels } }) as object;
   const policy = (name: string, target: string, settings: object = DENY) => {
     const [targetName, sectionName] = target.split('/');
     const targetRefs = [{ kind: 'HTTPRoute', name: targetName, sectionName }];
@@ -120,6 +141,62 @@ describe('a change of several objects, while new routes wait for their policies'
     'an edit that widens a route does not open the path of a new one': [
       [[route('w', ['public'])], '404 404'],
       [[route('w', ['all']), route('a', ['admin']), policy('p', 'a')], '200 500'],
+    ],
+    'an edit of the backend of a broader rule does not open the path of a new route': [
+      [[route('w', ['all'], 'missing')], '500 500'],
+      [[route('w', ['all']), route('a', ['admin']), policy('p', 'a')], '200 500'],
+    ],
+    'moving a policy from a broader route to a new one does not open its path': [
+      [[route('w', ['all']), policy('p', 'w')], '403 403'],
+      [[route('w', ['all']), route('a', ['admin']), policy('p', 'a')], '200 500'],
+    ],
+    "moving a policy's label from a broader route to a new one does not open its path": [
+      [[labeled(route('w', ['all'])), SELECTING], '403 403'],
+      [[route('w', ['all']), labeled(route('a', ['admin'])), SELECTING], '200 500'],
+    ],
+    'the end of a maintenance response does not open the path of a new route': [
+      [[route('w', ['all']), policy('m', 'w', { answer: { status: 503 } })], '503 503'],
+      [[route('w', ['all']), route('a', ['admin']), policy('p', 'a')], '200 500'],
+    ],
+    'new labels of a broader route and its policy leave a new route to it': [
+      [[route('w', ['all']), policy('p', 'w', ALLOW)], '200 200'],
+      [
+        [
+          labeled(route('w', ['all']), { version: '2' }),
+          labeled(policy('p', 'w', ALLOW), { version: '2' }),
+          route('a', ['admin']),
+        ],
+        '200 200',
+      ],
+    ],
+    "replacing a hostname's only route does not leave it to a wildcard": [
+      [[WILDCARD, route('a', ['old']), policy('p', 'a')], '404 404'],
+      [[WILDCARD, route('b', ['admin']), policy('p', 'b')], '404 500'],
+    ],
+    'changes of rules that cannot get its requests leave a new route to the broader one': [
+      [
+        [
+          route('w', ['all']),
+          matching('x', 'RegularExpression', '/img/.*'),
+          matching('e', 'Exact', '/'),
+          grpc('a.V1'),
+          TCP,
+        ],
+        '200 200',
+      ],
+      [
+        [
+          route('w', ['all']),
+          matching('x', 'RegularExpression', '/img/.+'),
+          grpc('a.V2'),
+          route('a', ['admin']),
+        ],
+        '200 200',
+      ],
+    ],
+    'a rename is served at once beside the removal of a TCPRoute': [
+      [[route('a', ['all']), TCP], '200 200'],
+      [[route('b', ['all'])], '200 200'],
     ],
     'a rename is served at once beside the removal of a route whose successor is served': [
       [
