@@ -25,11 +25,6 @@
   validate: is the verified user
   corrects: A snippet did not see the verified user if another snippet of its namespace preceded the login.
 
-- site: ^order .*snippet-page
-  change: '^status: 200 -> 401$'
-  validate: 'warning: .*A policy with a login runs first'
-  corrects: The age of two policies with snippets decided whether the login of one protected the responses of the other.
-
 - site: ^order .*deny-bob
   change: '^status: 200 -> 403$'
   validate: checks the verified value

@@ -137,16 +137,7 @@ const RARE: readonly Steps[] = [
     ],
     listed: [],
   },
-  ...['snippet-bob', 'snippet-page'].flatMap((name) => {
-    const policies = [on('HTTPRoute', name), on('HTTPRoute', 'snippet-response', 'password')];
-    return [policies, policies.toReversed()].map((all) => ({ policies: all, listed: [] }));
-  }),
-  ...['Gateway', 'HTTPRoute'].flatMap((owner) =>
-    ['deny-bot', 'deny-bob'].map((list) => ({
-      policies: [on(owner, 'snippet-page', list), on('HTTPRoute', 'password')],
-      listed: [],
-    })),
-  ),
+  { policies: [on('HTTPRoute', 'snippet-bob'), on('HTTPRoute', 'snippet-response', 'password')], listed: [] },
 ];
 
 function stepsOf(dice: Dice): Steps {

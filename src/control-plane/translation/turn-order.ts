@@ -26,15 +26,8 @@ const POSITIONS = new Map(
 );
 const AFTER_LOGINS = (POSITIONS.get('authentication') ?? 0) + 0.5;
 
-/** They keep requests from the logins, and so slow down password guessing. */
-const LISTS_AND_LIMITS: readonly AccessControl['type'][] = [
-  'ip-acl',
-  'geoip',
-  'header-acl',
-  'rate-limit',
-  'body-limit',
-  'response-rate',
-];
+/** They slow down password guessing only if they precede the logins. */
+const LISTS_AND_LIMITS: readonly AccessControl['type'][] = ['ip-acl', 'geoip', 'rate-limit'];
 
 /** Controls of one type keep the order of their policies. The result has the additional checks of header lists. */
 export function inTurnOrder(steps: readonly PolicyStep[]): readonly PolicyStep[] {
@@ -46,27 +39,30 @@ export function inTurnOrder(steps: readonly PolicyStep[]): readonly PolicyStep[]
 
   // A snippet precedes the access controls of its own policy, as in nginx. It can respond by itself, so that policy
   // follows the access controls of those without a snippet.
-  const withSnippets = snippetPoliciesOf(steps, logins);
   const groupOf = ({ step, policy }: PolicyStep): number =>
-    step.stage === 'access' ? 1 + withSnippets.indexOf(policy) : 0;
+    step.stage === 'access' && policy.settings.nginx?.program
+      ? 1 + steps.findIndex((one) => one.step.stage === 'access' && one.policy === policy)
+      : 0;
 
   function rankOf(one: PolicyStep): readonly number[] {
-    // Otherwise a route could hide a header from the list, by declaring it an identity header.
-    if (one.control.type === 'header-acl' && awaitedLogins(one).length > 0) return [0, ...kindOf(one)];
-    const peers = LISTS_AND_LIMITS.includes(one.control.type)
-      ? [...ownLogins(one), ...awaitedLogins(one)]
-      : [];
-    return [Math.min(...[one, ...peers].map(groupOf)), ...kindOf(one)];
+    const position = POSITIONS.get(one.control.type) ?? 0;
+    return LISTS_AND_LIMITS.includes(one.control.type)
+      ? [Math.min(...[one, ...ownLogins(one), ...awaitedLogins(one)].map(groupOf)), position]
+      : [groupOf(one), position, lastMethodOf(one.control)];
   }
 
-  /** The entries of a header list for an identity header run again where they see the verified value. */
+  /** A header list keeps its position. Its entries for an identity header also run where they can see a value. */
   function identityChecksOf(list: PolicyStep): readonly Ranked[] {
-    const after = (login: PolicyStep, group: number): readonly Ranked[] =>
-      entriesFor(list, login).map((one) => ({ one, rank: [group, AFTER_LOGINS] }));
-    return [
-      ...ownLogins(list).flatMap((login) => after(login, groupOf(login))),
-      ...(groupOf(list) > 0 ? awaitedLogins(list) : []).flatMap((login) => after(login, groupOf(list))),
-    ];
+    if (list.control.type !== 'header-acl') return [];
+    const later = ownLogins(list).filter((login) => groupOf(login) >= groupOf(list));
+    const verified = later.flatMap((login) =>
+      entriesFor(list, login, 'verified').map((one) => ({ one, rank: [groupOf(login), AFTER_LOGINS] })),
+    );
+    // Otherwise a route could hide a header from the list, by declaring it an identity header.
+    const sent = (groupOf(list) > 0 ? awaitedLogins(list) : []).flatMap((login) =>
+      entriesFor(list, login, 'sent').map((one) => ({ one, rank: rankOf(list).with(0, 0) })),
+    );
+    return [...verified, ...sent];
   }
 
   const ranked = steps.flatMap((one) => [{ one, rank: rankOf(one) }, ...identityChecksOf(one)]);
@@ -77,40 +73,18 @@ export function inTurnOrder(steps: readonly PolicyStep[]): readonly PolicyStep[]
     .map((one) => withPolicyOfFilter(one, steps));
 }
 
-function kindOf({ control }: PolicyStep): readonly number[] {
-  return [POSITIONS.get(control.type) ?? 0, lastMethodOf(control)];
-}
-
-/**
- * The policies that have a snippet, from the least to the most specific target. Of one target's, those with a login come
- * first. Otherwise their age would decide whether the login protects the responses of another snippet.
- */
-function snippetPoliciesOf(
-  steps: readonly PolicyStep[],
-  logins: readonly PolicyStep[],
-): readonly TricksterTrafficNode[] {
-  const policies = steps.filter(({ control }) => control.type === 'snippets').map(({ policy }) => policy);
-  return sortedByRank(policies, (policy) => {
-    const login = logins.find((one) => one.policy === policy);
-    const target = policies.findIndex(({ targets }) =>
-      targets.some(({ key }) => policy.targets.some((own) => own.key === key)),
-    );
-    return login ? [target, 0, ...kindOf(login)] : [target, 1];
-  });
-}
-
 interface Ranked {
   readonly one: PolicyStep;
   readonly rank: readonly number[];
 }
 
 /** For each identity header of `login` that `list` names, a list with only the entries for that header. */
-function entriesFor(list: PolicyStep, login: PolicyStep): readonly PolicyStep[] {
+function entriesFor(list: PolicyStep, login: PolicyStep, value: 'sent' | 'verified'): readonly PolicyStep[] {
   const { step, control } = list;
   if (control.type !== 'header-acl') return [];
   return identityHeadersOfLogin(login.control).flatMap((header) => {
     const deny = control.deny.filter(({ name }) => isSameName(name, header));
-    const key = `${control.key}/verified/${header.toLowerCase()}`;
+    const key = `${control.key}/${value}/${header.toLowerCase()}`;
     return deny.length > 0 ? { ...list, step: { ...step, key }, control: { ...control, key, deny } } : [];
   });
 }

@@ -132,15 +132,12 @@ export const note = (message: string): readonly Finding[] => [['note', message]]
 export const warning = (message: string): readonly Finding[] => [['warning', message]];
 
 /** Two steps of one kind, owner and phase. Annotations cannot be merged with a policy, so there is no edit to name. */
-function byAge(
-  first: Step,
-  second: Step,
-  edit: string,
-  cause = 'Recreating or renaming one of their policies',
-): readonly Finding[] {
+function byAge(first: Step, second: Step, edit: string): readonly Finding[] {
   return isOfIngress(first) || isOfIngress(second)
     ? note(`${orderOf(first, second)}, which sees its edits`)
-    : warning(`${orderOf(first, second)}. ${cause} can reverse that order. ${edit}`);
+    : warning(
+        `${orderOf(first, second)}. Recreating or renaming one of their policies can reverse that order. ${edit}`,
+      );
 }
 
 function afterModifier(modifier: HttpFilter, step: Step): readonly Finding[] {
@@ -251,26 +248,14 @@ const MATCHES_EVERY_USER = /^(?:\(\?[a-z]+\))?\^?\(?(?:(?:\.|\\[Sw])[*+]?)*(?:\.
 
 function beforeSnippet(first: Step, snippet: Step): readonly Finding[] {
   const { control } = first;
-  if (control.type === 'snippets')
-    return byAge(
-      first,
-      snippet,
-      'Put both snippets in one policy',
-      'A policy with a login runs first. Otherwise, recreating or renaming one of the policies',
-    );
-  const names = policyOf(first) === policyOf(snippet) ? headersCheckedBy(control) : [];
-  const edit = headerEditsOf(snippet.control, 'inputHeaders').find(({ name }) => overlap([name], names));
+  if (control.type === 'snippets') return byAge(first, snippet, 'Put both snippets in one policy');
+  if (control.type !== 'rate-limit' || policyOf(first) !== policyOf(snippet)) return [];
+  const keys = control.keys.flatMap((key) => /^header:(.+)/.exec(key)?.[1] ?? []);
+  const edit = headerEditsOf(snippet.control, 'inputHeaders').find(({ name }) => overlap([name], keys));
   return edit
     ? warning(
-        `${orderOf(first, snippet)}, so that it precedes a login. It reads the client's ${edit.name}, which a client can vary to avoid it. Use a header that the snippet does not set`,
+        `${orderOf(first, snippet)}, so that it precedes a login. It counts by the client's ${edit.name}, which a client can vary to avoid the limit. Use a key that the snippet does not set`,
       )
-    : [];
-}
-
-function headersCheckedBy(control: AccessControl): readonly string[] {
-  if (control.type === 'header-acl') return control.deny.map(({ name }) => name);
-  return control.type === 'rate-limit'
-    ? control.keys.flatMap((key) => /^header:(.+)/.exec(key)?.[1] ?? [])
     : [];
 }
 

@@ -95,7 +95,7 @@ class OrderKeeper implements OrderedSteps {
     const later = steps.slice(last).filter(isPolicyGuard);
     const [, ...further] = joinPolicies(later);
     const hasLogin = steps.slice(0, last).some((step) => 'authentication' in step);
-    const lists = hasLogin ? later.filter((step) => !authenticates(step)) : [];
+    const lists = hasLogin ? later.filter((step) => 'ipACL' in step || 'rateLimits' in step) : [];
     for (const guard of [...steps.slice(first, last).filter(isPolicyGuard), ...further, ...lists])
       if (authenticates(guard)) this.#close('would run an authentication before an earlier redirect');
       else this.#differs(`runs ${titleOf(guard)} before an earlier redirect`);

@@ -27,12 +27,6 @@ const BANS = {
   'newer-list': [CLIENT_LOGIN, BAN],
   'login-with-snippet': [BAN, { ...CLIENT_LOGIN, ...SNIPPET }],
 };
-const PAGE = { nginx: { locationSnippet: 'return 200 page;' } };
-/** The login's policy, and the other one. */
-const WITH_SNIPPETS = {
-  page: [{ ...LOGIN, ...SNIPPET }, PAGE],
-  bots: [LOGIN, { ...SNIPPET, denyHeaders: [deny('X-Bot', '.+')] }],
-};
 const onSet = (name: string) => ({
   targetRefs: [{ group: 'gateway.networking.k8s.io', kind: 'ListenerSet', name }],
 });
@@ -55,11 +49,6 @@ describe('a login and another access control in two policies', function () {
         fixture.route(`${name}-${order}`);
         for (const policy of policies) fixture.traffic(`${name}-${order}`, policy);
       }
-    for (const [name, policies] of Object.entries(WITH_SNIPPETS))
-      for (const [order, all] of Object.entries({ first: policies, last: policies.toReversed() })) {
-        fixture.route(`${name}-${order}`);
-        for (const policy of all) fixture.traffic(`${name}-${order}`, policy);
-      }
     fixture.listenerSet('banned');
     fixture.traffic('banned', {
       targetRefs: [{ group: 'gateway.networking.k8s.io', kind: 'ListenerSet', name: 'banned' }],
@@ -79,7 +68,6 @@ describe('a login and another access control in two policies', function () {
     }
     for (const [name, other] of Object.entries({
       hidden: {},
-      'hidden-by-snippet': SNIPPET,
       'hidden-by-list': { denyHeaders: [deny('X-A', 'a')] },
     })) {
       fixture.listenerSet(name);
@@ -115,7 +103,7 @@ describe('a login and another access control in two policies', function () {
       ]);
     });
 
-  for (const name of ['hidden', 'hidden-by-snippet', 'hidden-by-list'])
+  for (const name of ['hidden', 'hidden-by-list'])
     it(`a route's login cannot hide a header from the list of a ListenerSet's policy with a snippet: ${name}`, async () => {
       const ann = passwordOf('ann');
       expect(await statusesOf(name, ann, { ...ann, 'x-user': 'evil' })).to.deep.equal([200, 403]);
@@ -131,14 +119,6 @@ describe('a login and another access control in two policies', function () {
         it(`the limit counts wrong passwords: ${name}`, async () => {
           expect(await statusesOf(`${name}-${order}`, WRONG, WRONG, WRONG)).to.deep.equal([401, 401, 429]);
         });
-
-      it("the login of a policy with a snippet protects the response of another policy's snippet", async () => {
-        expect(await statusesOf(`page-${order}`, WRONG, passwordOf('ann'))).to.deep.equal([401, 200]);
-      });
-
-      it('the header list of a policy with a snippet precedes the login', async () => {
-        expect(await statusesOf(`bots-${order}`, { ...WRONG, 'x-bot': '1' })).to.deep.equal([403]);
-      });
 
       it('a denied address cannot tell a wrong password from the right one', async () => {
         expect(await statusesOf(`list-${order}`, WRONG, passwordOf('ann'))).to.deep.equal([403, 403]);
@@ -168,15 +148,12 @@ describe('generated settings that are split among policies in several ways', fun
     filter: { filters: [{ name: 'admin' }] },
     rewriter: { requestRewriter: [['path', 'replace', '/v2/', '/']] },
   };
+  /** A snippet precedes the controls of its own policy, so it keeps a policy to itself. */
   const SNIPPETS = [
     'if ($uri = /page) { return 200 page; }',
     'if ($http_x_crawler) { return 403; }',
     'if ($http_x_user = bob) { return 403; }',
-  ] as const;
-  const anySnippet = () => ({ nginx: { locationSnippet: dice.pick(...SNIPPETS) } });
-  const isLogin = (part: object): boolean => 'authentication' in part;
-  /** Beside a snippet, a ListenerSet's header list also sees the user of a route's login. */
-  const isBan = (part: object, kind: string): boolean => part === PARTS['banned'] && kind === 'ListenerSet';
+  ].map((locationSnippet) => ({ nginx: { locationSnippet } }));
   const AUTH = { type: 'ExternalAuth', externalAuth: { protocol: 'HTTP', ...ref('external'), http: {} } };
   const ANN = passwordOf('ann');
   const PROBES = [
@@ -193,22 +170,17 @@ describe('generated settings that are split among policies in several ways', fun
   const VARIANTS = ['joined', 'split-a', 'split-b', 'split-c'];
 
   const dice = new Dice(Number(process.env['STRESS_SEED'] ?? 1));
-  const rules = Array.from({ length: 40 }, () => ({
+  const rules = Array.from({ length: 25 }, () => ({
     filters: dice.chance(30) ? [AUTH] : [],
     owners: ['ListenerSet', 'HTTPRoute'].map((kind) => {
       const other = dice.pick('bots', 'banned');
-      const parts = Object.entries(PARTS).flatMap(([name, part]) =>
-        name !== other && dice.chance(45) ? part : [],
-      );
-      // A snippet precedes the logins of its own policy and follows the others, so a login stays with its snippet.
-      const kept = parts.filter((part) => isLogin(part) && dice.chance(50));
-      const snippets = dice.chance(60) ? [[anySnippet(), ...kept]] : [];
-      const isKept = (part: object): boolean => snippets.flat().includes(part);
       return {
         kind,
         phase: dice.pick('Early', 'Late'),
-        parts: parts.filter((part) => !isKept(part)),
-        snippets: parts.some(isKept) ? [...snippets, [anySnippet()]] : snippets,
+        parts: Object.entries(PARTS).flatMap(([name, part]) =>
+          name !== other && dice.chance(45) ? part : [],
+        ),
+        snippets: dice.chance(60) ? [dice.pick(...SNIPPETS)] : [],
       };
     }),
   }));
@@ -243,20 +215,14 @@ describe('generated settings that are split among policies in several ways', fun
         const name = `${variant}-${index}`;
         fixture.listenerSet(name, undefined, { filters });
         for (const { kind, phase, parts, snippets } of owners) {
-          // A more trusted snippet waits for built-in checks, but not for those beside a service or behind a snippet.
-          const isAwaited = kind === 'HTTPRoute' && owners[0]?.snippets.length !== 0;
-          const policies = snippets.map((own) => [...own]);
-          for (const part of parts) {
-            const first = isAwaited || isLogin(part) || isBan(part, kind) ? snippets.length : 0;
-            const isJoined = variant === 'joined' || (isAwaited && isLogin(part));
-            (policies[isJoined ? snippets.length : first + dice.roll(4)] ??= []).push(part);
-          }
+          const groups = Map.groupBy(parts, () => (variant === 'joined' ? 0 : dice.roll(9)));
+          const specs = [...groups.values()].map((group) =>
+            group.reduce((all, one) => merged(all, one) as object),
+          );
           attach(
             name,
             kind,
-            Object.values(policies).map((all) =>
-              all.reduce((spec, one) => merged(spec, one) as object, { phase }),
-            ),
+            [...specs, ...snippets].map((spec) => ({ phase, ...spec })),
           );
         }
       }
@@ -284,6 +250,6 @@ describe('generated settings that are split among policies in several ways', fun
       for (const variant of VARIANTS.slice(1))
         expect(await outcomesOf(`${variant}-${index}`), JSON.stringify(rule)).to.deep.equal(expected);
     }
-    expect([...statuses]).to.include.members(['200', '401', '403', '413', '429']);
+    expect([...statuses]).to.have.members(['200', '401', '403', '413', '429']);
   });
 });

@@ -164,17 +164,11 @@ describe('steps that see other data than expected', () => {
     ['the second replaces X-User', route(''), policy(SERVICE.replace('Token', 'User')), second(PASSWORD)],
     ['refuses every user', route(''), policy(`${DENY_USER.replace('bob', "'.+'")}, ${PASSWORD}`)],
     [
-      "reads the client's x-key",
+      "counts by the client's x-key",
       route(''),
       policy(
         `rateLimits: [{limit: 1, window: 1s, keys: ['header:X-Key']}], ${snippet('more_set_input_headers "X-Key: a";')}`,
       ),
-      second(PASSWORD),
-    ],
-    [
-      "reads the client's x-bot",
-      route(''),
-      policy(`${DENY_BOTS}, ${snippet('more_set_input_headers "X-Bot: a";')}`),
       second(PASSWORD),
     ],
     [
