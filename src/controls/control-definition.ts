@@ -40,6 +40,8 @@ export interface ControlDescription<C = AccessControl> extends CacheEffect {
   isDetecting?(control: C): boolean;
   /** See `RuleControl.alwaysRedirects`. */
   alwaysRedirects?(control: C): boolean;
+  /** See `RuleControl.onlyRedirects`. */
+  onlyRedirects?(control: C): boolean;
   /** Replaces `title` for a control that is an object of its own. */
   nameOf?(control: C): string;
   /** Whether removing it lets requests through that it denies now. */

@@ -100,6 +100,7 @@ export function toRuleControl(control: AccessControl, owner: TrustLevel): RuleCo
     role: description.role,
     ...(onlyDetects(control) && { isDetecting: true }),
     ...(description.alwaysRedirects?.(control) === true && { alwaysRedirects: true }),
+    ...(description.onlyRedirects?.(control) === true && { onlyRedirects: true }),
     ...(description.isSelfContained?.(control) === true && { isSelfContained: true }),
   };
 }

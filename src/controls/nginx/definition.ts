@@ -28,7 +28,7 @@ import {
 } from '../control-definition.js';
 import { credentialFields, credentialsOf, flag, header } from '../schema-parts.js';
 import type { NginxAuth } from './config.js';
-import { alwaysRedirects } from '../../control-plane/snippets/always-redirects.js';
+import { alwaysRedirects, onlyRedirects } from '../../control-plane/snippets/always-redirects.js';
 import { identityHeadersOf } from '../../control-plane/snippets/identity-headers.js';
 import { beginsRewriteTarget } from '../../shared/ir/snippet.js';
 import type { NginxCalls, NginxRewriteTarget } from '../../shared/ir/snippet-controls.js';
@@ -108,6 +108,7 @@ export const nginxSnippets = defineControl({
       affectsCache: true,
       protects: () => true,
       alwaysRedirects: ({ program }) => alwaysRedirects(program),
+      onlyRedirects: ({ program }) => onlyRedirects(program),
     },
     'server-snippet': {
       title: 'nginx server snippet',

@@ -65,6 +65,10 @@ export interface RuleControl {
   readonly isDetecting?: boolean;
   /** It redirects every request, and not just to the same URL over HTTPS. */
   readonly alwaysRedirects?: boolean;
+  /** It redirects some requests, and has no access restriction. */
+  readonly onlyRedirects?: boolean;
+  /** Such a snippet runs for another spelling of its path, where its redirects do not apply. */
+  readonly ignoresRedirects?: boolean;
   /** An ExtensionRef names it among the rule's filters. */
   readonly isListed?: boolean;
   /** The rule lists this filter of a policy too, in front of an ExternalAuth. It runs only for the policy. */

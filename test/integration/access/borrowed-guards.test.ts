@@ -154,14 +154,6 @@ describe('the guards of a rule with a similar path', function () {
     {},
     snippet('auth_request /check;', 'location = /check { proxy_pass http://auth.shop.svc; }'),
   );
-  site(
-    'renewed',
-    {},
-    snippet(
-      'auth_request /check; auth_request_set $renewed $upstream_http_x_key; add_header Set-Cookie "session=$renewed";',
-      'location = /check { proxy_pass http://auth.shop.svc; }',
-    ),
-  );
   site('tracking', {}, snippet('if ($request_uri ~ "fbclid=") { return 301 $uri; } deny all;'));
   site(
     'port',
@@ -201,41 +193,29 @@ describe('the guards of a rule with a similar path', function () {
   exactFilter('askfilter', `return Response.redirect(url.origin + url.pathname + '?login=1', 302);`);
   exactFilter('askfixed', `return Response.redirect(url.origin + '/docs/?login=1', 302);`);
   exactFilter('slashonly', `if (url.pathname === '/docs/') return Response.redirect(url.href, 302);`);
-  const IF_GET = (statements: string) => `if ($request_method = GET) { ${statements} }`;
-  const CONDITIONAL = {
-    fixed: IF_GET('return 301 /docs/;'),
-    appended: IF_GET('return 302 $scheme://$host$uri/$is_args$args;'),
-    rewritten: IF_GET('rewrite ^(.+)$ $1/ permanent;'),
-  };
-  for (const [name, text] of Object.entries(CONDITIONAL))
-    site(name, EXACT, snippet(`${text} more_clear_input_headers X-Key;`));
-  site('queried', EXACT, snippet('if ($arg_old) { rewrite ^ /docs/ permanent; }'));
-  site('expression', at('/do[a-z]s', 'RegularExpression'), snippet(CONDITIONAL.fixed));
-  site('lowered', at('/Docs'), snippet(IF_GET('rewrite (?i)^/docs(.*)$ /docs$1 permanent;')));
-  site('lowerfilter', {
-    ...at('/Docs'),
-    filters: [filter('lower', `return Response.redirect(url.href.toLowerCase(), 308);`)],
-  });
-  site('thendeny', EXACT, snippet(`${IF_GET('add_header X-A a; return 301 /docs/;')} deny all;`));
-  site('thenreturn', EXACT, snippet(`${CONDITIONAL.fixed} return 403;`));
-  site(
-    'provoked',
-    EXACT,
-    snippet('if ($args) { return 301 /docs/; } if ($cookie_a = "") { return 302 /login; }'),
-  );
-  site('back', {}, snippet('if ($cookie_session = "") { return 302 $http_referer; }'));
-  site('backfilter', {
-    filters: [
-      filter(
-        'back',
-        `url.pathname = url.searchParams.get('next') ?? '/login'; return Response.redirect(headers.get('referer') ?? url.href, 302);`,
-      ),
-    ],
-  });
-  site('form', EXACT, snippet('if ($request_method = POST) { return 303 /docs/; }'));
   exactFilter(
     'deleting',
     `headers.delete('x-key'); url.pathname = '/docs/'; return Response.redirect(url.href, 301);`,
+  );
+  const ifGet = (statements: string) => `if ($request_method = GET) { ${statements} }`;
+  const LOGIN = 'if ($cookie_session = "") { return 302 /login; }';
+  const CONDITIONAL = {
+    fixed: ifGet('return 301 /docs/$is_args$args;'),
+    absolute: ifGet('return 302 $scheme://$host/docs/$is_args$args;'),
+    rewritten: ifGet('rewrite ^ /docs/ permanent;'),
+  };
+  for (const [name, text] of Object.entries(CONDITIONAL))
+    site(name, EXACT, snippet(`${text} more_clear_input_headers X-Key;`));
+  site('thendeny', EXACT, snippet(`${ifGet('add_header X-A a; return 301 /docs/;')} deny all;`));
+  site('thenlogin', EXACT, snippet(`${CONDITIONAL.fixed} ${LOGIN}`));
+  site('chosen', {}, snippet('if ($cookie_session = "") { return 302 /$cookie_lang; }'));
+  site(
+    'renewed',
+    {},
+    snippet(
+      'auth_request /check; auth_request_set $renewed $upstream_http_x_key; add_header Set-Cookie "session=$renewed";',
+      'location = /check { proxy_pass http://auth.shop.svc; }',
+    ),
   );
   const DENIED = { ipACL: { allow: ['192.0.2.0/24'] } };
   const LOCATION = 'location /api { proxy_pass http://api.shop.svc; }';
@@ -317,13 +297,6 @@ describe('the guards of a rule with a similar path', function () {
       expect(await statusesOf(name, PATHS, passwordOf('ann'))).to.deep.equal([200, 200, 200]);
     });
 
-  it('leave the cookie that auth_request renews to its own rule', async () => {
-    const cookieOf = async (path: string) =>
-      (await send('renewed', path, passwordOf('ann'))).headers['set-cookie'];
-    expect(await cookieOf('/api/x')).to.deep.equal(['session=secret']);
-    for (const path of PATHS) expect(await cookieOf(path)).to.equal(undefined);
-  });
-
   it('apply an address list that follows a rewrite', async () => {
     expect(await statusesOf('denied', PATHS)).to.deep.equal([403, 403, 403]);
   });
@@ -367,46 +340,9 @@ describe('the guards of a rule with a similar path', function () {
     for (const name of ['slashfilter', 'slashquery']) {
       expect(await statusesOf(name, ['/docs', '/docs/', '/Docs']), name).to.deep.equal([301, 200, 301]);
       expect((await fixture.send({ host: `${name}.test`, path: '/docs/', method: 'POST' })).status).to.equal(
-        200,
+        301,
       );
     }
-  });
-
-  for (const name of [...Object.keys(CONDITIONAL), 'deleting'])
-    it(`${name}: skip a redirect to the final slash, and still remove the client's header`, async () => {
-      expect((await send(name, '/docs')).headers.location).to.match(/\/docs\/$/);
-      for (const path of ['/docs/', '/docs/?p=2'])
-        expect((await send(name, path, { 'x-key': 'forged' })).body).to.equal(`app ${path} -`);
-      expect((await fixture.send({ host: `${name}.test:8080`, path: '/docs/' })).status).to.equal(200);
-    });
-
-  for (const [name, own, target] of [
-    ['queried', '/docs?old=1', '/docs/?old=1'],
-    ['askfixed', '/docs', '/docs/?login=1'],
-    ['expression', '/docs', '/docs/'],
-    ['lowered', '/Docs/a', '/docs/a'],
-    ['lowerfilter', '/Docs/a', '/docs/a'],
-  ] as const)
-    it(`${name}: let a client follow the redirect from ${own} to ${target}`, async () => {
-      expect((await send(name, own)).headers.location).to.equal(`http://${name}.test${target}`);
-      expect((await send(name, target)).body).to.equal(`app ${target} -`);
-    });
-
-  it('apply the checks that follow a skipped redirect', async () => {
-    for (const name of ['thendeny', 'thenreturn'])
-      expect(await statusesOf(name, ['/docs', '/docs/']), name).to.deep.equal([301, 403]);
-  });
-
-  it('send a redirect whose target the client has chosen', async () => {
-    for (const name of ['back', 'backfilter'])
-      expect(await statusesOf(name, PATHS, { referer: `http://${name}.test/API/x` })).to.deep.equal([
-        302, 302, 302,
-      ]);
-    expect(await statusesOf('backfilter', ['/API/x?next=%2FAPI%2Fx'])).to.deep.equal([302]);
-  });
-
-  it('send a temporary redirect that turns a POST into a GET', async () => {
-    expect((await fixture.send({ host: 'form.test', path: '/docs/', method: 'POST' })).status).to.equal(303);
   });
 
   it('skip the redirect of a filter that adds the final slash and keeps the query', async () => {
@@ -418,12 +354,36 @@ describe('the guards of a rule with a similar path', function () {
     ['againfilter', '/docs/', 301],
     ['ask', '/docs/?login=1', 302],
     ['askfilter', '/docs/?login=1', 302],
-    ['provoked', '/docs/?a', 301],
+    ['askfixed', '/docs/?login=1', 302],
     ['slashonly', '/docs/', 302],
   ] as const)
     it(`${name}: send a redirect to the request's own URL that does not add the final slash`, async () => {
       expect(await statusesOf(name, [path], { 'x-again': '1' })).to.deep.equal([status]);
     });
+
+  for (const name of [...Object.keys(CONDITIONAL), 'deleting'])
+    it(`${name}: skip a redirect to the final slash, and still remove the client's header`, async () => {
+      expect((await send(name, '/docs')).headers.location).to.match(/\/docs\/$/);
+      for (const path of ['/docs/', '/docs/?p=2'])
+        expect((await send(name, path, { 'x-key': 'forged' })).body).to.equal(`app ${path} -`);
+      expect((await fixture.send({ host: `${name}.test:8080`, path: '/docs/' })).status).to.equal(200);
+    });
+
+  it('apply the checks that follow a skipped redirect', async () => {
+    expect(await statusesOf('thendeny', ['/docs', '/docs/'])).to.deep.equal([301, 403]);
+    expect(await statusesOf('thenlogin', ['/docs', '/docs/'])).to.deep.equal([301, 302]);
+  });
+
+  it('send a redirect whose path the client has chosen', async () => {
+    expect(await statusesOf('chosen', ['/API/x'], { cookie: 'lang=API/x' })).to.deep.equal([302]);
+  });
+
+  it('leave the cookie that auth_request renews to its own rule', async () => {
+    const cookieOf = async (path: string) =>
+      (await send('renewed', path, passwordOf('ann'))).headers['set-cookie'];
+    expect(await cookieOf('/api/x')).to.deep.equal(['session=secret']);
+    for (const path of PATHS) expect(await cookieOf(path)).to.equal(undefined);
+  });
 
   it('include a redirecting snippet beside another control or a location', async () => {
     for (const name of ['located', 'closed'])

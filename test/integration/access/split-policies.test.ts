@@ -180,7 +180,7 @@ describe('generated settings that are split among policies in several ways', fun
         parts: Object.entries(PARTS).flatMap(([name, part]) =>
           name !== other && dice.chance(45) ? part : [],
         ),
-        snippets: dice.chance(60) ? [dice.pick(...SNIPPETS)] : [],
+        snippets: dice.chance(60) ? [SNIPPETS[dice.roll(SNIPPETS.length)]!] : [],
       };
     }),
   }));

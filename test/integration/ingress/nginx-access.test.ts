@@ -62,8 +62,6 @@ describeOverProtocols('basic authentication and satisfy annotations of ingress-n
     ['/d', 'Exact', 'if ($arg_old) { return 301 /new; } deny all;', '/d/', 403],
     ['/e', 'Prefix', 'if ($arg_old) { return 301 /new; } if ($arg_key != a) { return 403; }', '/E', 403],
     ['/f', 'Prefix', 'if ($cookie_session = "") { return 302 /login; }', '/%66', 302],
-    ['/g', 'Prefix', 'if ($cookie_session = "") { return 302 /login; }', '/G', 302],
-    ['/h', 'Exact', 'if ($cookie_session) { break; } return 302 /login;', '/h/', 302],
   ] as const;
   for (const [index, [path, type, text]] of SNIPPETS.entries())
     fixture.ingress(`snippet${index}`, JSON.stringify({ 'configuration-snippet': `${TRACE} ${text}` }), {
@@ -95,7 +93,7 @@ describeOverProtocols('basic authentication and satisfy annotations of ingress-n
     expect((await site.sendRequest('/metrics/a')).status).to.equal(200);
   });
 
-  it('include the refusals of a snippet in another case or with a final slash, but no redirect that moves content', async () => {
+  it('include a redirecting snippet in another case or with a final slash only if it restricts access', async () => {
     for (const [, , text, path, status] of SNIPPETS)
       expect((await site.sendRequest(path)).status, text).to.equal(status);
     expect((await site.sendRequest('/Moved')).status).to.equal(403);

@@ -9,7 +9,6 @@
  * backend quota → backend checks → attempts → `ResponseTap` (the cache's copy) → response steps (backend's,
  * then rule's) → client.
  */
-import type { Block } from '../../../shared/ir/snippet.js';
 import type { FailureOptions } from './gateway-responses/failure.js';
 import type { CauseId, RefusalId } from '../../../shared/causes/causes.js';
 import type { Compression, ContentCoding } from '../../../shared/ir/http.js';
@@ -164,8 +163,8 @@ export interface FilterExchange extends StepExchange {
 export interface SnippetExchange extends AuthExchange {
   /** The step belongs to another rule with a similar path. Its edits do not apply, so it must not reroute the request. */
   readonly isBorrowed?: boolean;
-  /** Returns a block of such a step without the redirects that do not apply to this request. */
-  readonly borrowedPartOf?: ((block: Block) => Block) | undefined;
+  /** See `RuleControl.ignoresRedirects`. */
+  readonly ignoresRedirects?: boolean;
   readonly cacheResult: string;
   /**
    * Lets a response step filter the response body, before compression. The gateway's own responses are not

@@ -4,7 +4,7 @@
  * An exception spells the path out. To test that, a line feed marks each letter of the protected path in the request, and
  * the expression is recompiled so that only its literal characters can consume a mark.
  */
-import { foldCase, withSlashToggled } from '../../../shared/formats/http/path-readings.js';
+import { foldCase } from '../../../shared/formats/http/path-readings.js';
 import { literalStartOf, structureOf, tokensOf } from '../../../shared/formats/regex/pattern-structure.js';
 import type { PathMatch } from '../../../shared/ir/http.js';
 import { perObject } from '../../../shared/util/lazy.js';
@@ -54,7 +54,8 @@ function withProtectedPathMarked(match: PathMatch, path: string): string {
   const isSpelledOut = (segment: string, index: number): boolean => {
     if (!isExpression(match) || index >= leadingSegmentsOf(match).length) return false;
     const marked = segments.with(index, mark(segment)).join('/');
-    return [marked, withSlashToggled(marked)].some((one) => foldingMarkReader(match).test(one));
+    const toggled = marked.endsWith('/') ? marked.slice(0, -1) : `${marked}/`;
+    return [marked, toggled].some((one) => foldingMarkReader(match).test(one));
   };
   return segments
     .map((segment, index) => {

@@ -7,7 +7,12 @@
  */
 import { comparePatterns } from '../../../shared/formats/http/location-pattern.js';
 import { foldCase } from '../../../shared/formats/http/path-readings.js';
-import { guardNamesOf, redirectingSnippetsOf, withoutLimits } from '../../../shared/ir/borrow-guards.js';
+import {
+  forOtherSpellings,
+  guardNamesOf,
+  redirectingSnippetsOf,
+  withoutLimits,
+} from '../../../shared/ir/borrow-guards.js';
 import type { HttpRule } from '../../../shared/ir/http.js';
 import { lazy } from '../../../shared/util/lazy.js';
 import type { RequestHead } from '../exchange/message/heads.js';
@@ -157,7 +162,10 @@ class FoldedTable<R> {
       const toBeat = rival ? foldCase(valueOf(rival)).length : -1;
       closer.push(...patterns, ...this.#prefixMatches(request, folded, toBeat));
     }
-    found.guards.push(...closer.filter((one) => this.#addsGuard(one, own, one.source.rule)));
+    for (const one of closer) {
+      const rule = forOtherSpellings(one.source.rule);
+      if (this.#addsGuard(one, own, rule)) found.guards.push(withRule(one, rule));
+    }
   }
 
   /**
@@ -185,7 +193,7 @@ class FoldedTable<R> {
           found.exceptions.push(one);
           continue;
         }
-        found.guards.push({ ...one, source: { ...one.source, rule: withoutLimits(one.source.rule) } });
+        found.guards.push(withRule(one, withoutLimits(one.source.rule)));
       }
       if (asWritten.includes(one) && !movesContent(one.source.rule)) earlier.push(one);
       else if (!isPattern(one) && path.startsWith(valueOf(one))) return;
@@ -239,6 +247,10 @@ function isException(pattern: Candidate<unknown>, other: Candidate<unknown>, pat
     rule.matches.every(({ method }) => method === 'OPTIONS') ||
     namesPath(match.path, other.source.match.path, path)
   );
+}
+
+function withRule<R>(match: Candidate<R>, rule: HttpRule): Candidate<R> {
+  return rule === match.source.rule ? match : { ...match, source: { ...match.source, rule } };
 }
 
 function isPattern({ source: { match } }: Candidate<unknown>): boolean {

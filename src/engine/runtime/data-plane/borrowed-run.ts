@@ -27,24 +27,15 @@ import {
   snapshotOf,
 } from '../../pipeline/exchange/steps/request-edits.js';
 import { CONTINUE, type StepOutcome } from '../../pipeline/exchange/steps/step-outcome.js';
-import { STEP_HISTORY } from '../../pipeline/exchange/steps/step-history.js';
 import { FILTER_EFFECTS, HAS_PROXY_PASS } from '../../pipeline/exchange/steps/step-slots.js';
+import { isRedirect } from '../../scripting/snippets/send-reply.js';
 import { SNIPPET_RUN, SnippetRun } from '../../scripting/snippets/snippet-state.js';
 
 const BORROWED_RUN = new Slot<BorrowedRun>();
 
-const PRIVATE_SLOTS = [SNIPPET_RUN, FILTER_EFFECTS, HAS_PROXY_PASS];
-const BORROWED = { isBorrowed: true, matchingRule: () => undefined };
-
 const TARGET_PARTS = ['method', 'authority', 'path', 'query'] as const;
+type Response = Parameters<PipelineExchange['sendResponse']>;
 type Target = Record<(typeof TARGET_PARTS)[number], string>;
-
-type Backends = RuleEntry['backends'];
-
-interface ScriptOptions extends Pick<PipelineExchange, 'borrowedPartOf'> {
-  /** Those of the script's own rule, among which it may choose. */
-  readonly backends?: Backends;
-}
 
 /** Runs the borrowed steps of one request, and keeps their edits apart from it. */
 export class BorrowedRun {
@@ -56,11 +47,23 @@ export class BorrowedRun {
   /** The values of each header that a step has changed. */
   readonly #headers = new Map<string, readonly string[]>();
   #target: Partial<Target> | undefined = undefined;
+  /** Collects the response of a step instead of sending it. */
+  #held: Response[] | undefined = undefined;
 
   private constructor(exchange: PipelineExchange) {
     this.#exchange = exchange;
     this.#rule = exchange.rule;
-    this.#overrides = Object.assign(withPrivateSlots(exchange, PRIVATE_SLOTS), BORROWED);
+    this.#overrides = Object.assign(
+      withPrivateSlots(exchange, [SNIPPET_RUN, FILTER_EFFECTS, HAS_PROXY_PASS]),
+      {
+        isBorrowed: true,
+        matchingRule: () => undefined,
+        sendResponse: (...response: Response) => {
+          if (this.#held) this.#held.push(response);
+          else exchange.sendResponse(...response);
+        },
+      },
+    );
     this.#view = overriding(exchange, this.#overrides);
   }
 
@@ -78,38 +81,61 @@ export class BorrowedRun {
    */
   run(step: RequestStep): StepOutcome {
     const hasEdits = this.#headers.size > 0 || this.#target !== undefined;
-    return this.#run(step, hasEdits ? this.copy() : this.#exchange.request);
+    return this.#run(step, hasEdits ? this.#copy() : this.#exchange.request);
   }
 
-  /** Runs a filter or snippet on a copy of the request. Every response that it sends counts as a refusal. */
-  runScript(step: RequestStep, { backends, borrowedPartOf }: ScriptOptions = {}): StepOutcome {
-    Object.assign(this.#overrides, { borrowedPartOf });
-    return this.#run(step, this.copy(), this.#ruleWith(backends));
+  /**
+   * Runs a filter or snippet on a copy of the request. Every response that it sends counts as a refusal.
+   *
+   * @param backends those of the script's own rule, among which it may choose.
+   */
+  runScript(step: RequestStep, backends?: RuleEntry['backends'], request = this.#copy()): StepOutcome {
+    return this.#run(step, request, this.#rule && backends ? { ...this.#rule, backends } : this.#rule);
   }
 
-  /** The response of a script to a changed copy of the request. It is not sent, and the script's edits are discarded. */
-  responseTo(request: RequestHead, step: RequestStep, backends: Backends): ResponseHead | undefined {
-    let response: ResponseHead | undefined;
-    const trial = overriding(
-      this.#exchange,
-      Object.assign(withPrivateSlots(this.#exchange, [...PRIVATE_SLOTS, STEP_HISTORY]), {
-        ...BORROWED,
-        rule: this.#ruleWith(backends),
-        request,
-        originalPath: request.path,
-        sendResponse: (head: ResponseHead) => (response = head),
-        refuse: () => undefined,
-        drop: () => undefined,
-      }),
-    );
-    adoptVariables(trial, this.#view);
-    adoptVariables(trial, this.#exchange);
-    step.run(trial);
-    return response;
+  /**
+   * Runs a filter for an `Exact` path of its rule with a final slash. A redirect to the request's own URL is skipped only
+   * if the filter adds that slash: it must redirect the path without the slash there too, with and without the query.
+   */
+  runWithAddedSlash(step: RequestStep, backends: RuleEntry['backends']): StepOutcome {
+    const exchange = this.#exchange;
+    const [before, edited] = [this.#copy(), this.#copy()];
+    const { outcome, response } = this.#hold(step, backends, edited);
+    if (!response) return outcome;
+    const [path, query] = partsOf(exchange.originalPath);
+    let isSkipped = redirectsTo(path + query, response[0], exchange);
+    for (const search of new Set([query, ''])) {
+      if (!isSkipped) break;
+      const request = Object.assign(this.#copy(), { path: path.slice(0, -1) + search });
+      const trial = this.#hold(step, backends, request);
+      // A filter that fails has already ended the request.
+      if (!trial.response && trial.outcome !== CONTINUE) return trial.outcome;
+      isSkipped = trial.response !== undefined && redirectsTo(path + search, trial.response[0], exchange);
+    }
+    if (isSkipped) {
+      this.#keepHeaders(before.fields, edited.fields);
+      return CONTINUE;
+    }
+    exchange.sendResponse(...response);
+    return outcome;
   }
 
-  #ruleWith(backends: Backends | undefined): RuleEntry | undefined {
-    return this.#rule && backends ? { ...this.#rule, backends } : this.#rule;
+  /** Runs a snippet for the variables and header changes on which the other guards of its rule may depend. */
+  runWithoutRedirects(step: RequestStep): StepOutcome {
+    Object.assign(this.#overrides, { ignoresRedirects: true });
+    const outcome = this.runScript(step);
+    Object.assign(this.#overrides, { ignoresRedirects: false });
+    return outcome;
+  }
+
+  #hold(step: RequestStep, backends: RuleEntry['backends'], request: RequestHead) {
+    const held: Response[] = (this.#held = []);
+    try {
+      const outcome = this.runScript(step, backends, request);
+      return { outcome, response: held.at(0) };
+    } finally {
+      this.#held = undefined;
+    }
   }
 
   withHeaderEdits(request: Snapshot): Snapshot {
@@ -127,8 +153,7 @@ export class BorrowedRun {
     }
   }
 
-  /** The request with the edits of the borrowed steps so far. */
-  copy(): RequestHead {
+  #copy(): RequestHead {
     const { request, credentials } = this.#exchange;
     const copy = PlainRequestHead.of(request);
     const { method, authority, path, query } = { ...targetOf(request), ...this.#target };
@@ -156,7 +181,9 @@ export class BorrowedRun {
       exchange.proceed();
     };
     Object.assign(this.#overrides, { request, rule, proceed });
-    adoptVariables(this.#view, exchange);
+    // A borrowed step may decide by a variable of a snippet that both rules have.
+    const snippets = SNIPPET_RUN.get(exchange);
+    if (snippets) SnippetRun.of(this.#view).adoptVariables(snippets);
     const outcome = step.run(this.#view);
     if (outcome === CONTINUE && !exchange.closed) finish();
     return outcome;
@@ -181,12 +208,6 @@ export class BorrowedRun {
     for (const name of changed) if (name !== 'cookie' && fields.has(name)) removeClientHeader(fields, name);
     if (cookies) removeCookies(fields, (name) => cookies.has(name));
   }
-}
-
-/** A borrowed step may decide by a variable of a snippet that both rules have. */
-function adoptVariables(view: PipelineExchange, source: PipelineExchange): void {
-  const snippets = SNIPPET_RUN.get(source);
-  if (snippets) SnippetRun.of(view).adoptVariables(snippets);
 }
 
 /** Neither another spelling nor a trailer may stand in for a header that a step has read or replaced. */
@@ -217,4 +238,16 @@ function withIdentityOf(earlier: Caller | undefined, caller: Caller | undefined)
   const identity = earlier?.identity ?? [];
   if (!caller || caller.identity.length === identity.length) return caller;
   return { ...caller, identity, principal: caller.principal ?? '' };
+}
+
+/** A redirect that sets a cookie or changes the method does not loop, and may be how a script refuses a request. */
+function redirectsTo(
+  target: string,
+  { status, fields }: ResponseHead,
+  { client, request }: PipelineExchange,
+): boolean {
+  if (!isRedirect(status) || fields.has('set-cookie') || !['GET', 'HEAD'].includes(request.method))
+    return false;
+  const own = `${client.scheme}://${client.authority}${target}`;
+  return [own, target].includes(fields.get('location') ?? '');
 }

@@ -1,22 +1,26 @@
 /** Compiles the guards that a request takes over from a rule with a similar path, so that they run in its `BorrowedRun`. */
 import type { HttpFilter } from '../../../shared/ir/http-filter.js';
+import type { HttpRule } from '../../../shared/ir/http.js';
 import { isTricksterFilter, type RuleControl } from '../../../shared/ir/request-order.js';
 import { perObject } from '../../../shared/util/lazy.js';
 import { overriding } from '../../../shared/util/overriding.js';
 import type { CompiledControl } from '../../pipeline/access/compiled-control.js';
 import type { ControlSlot, ControlSlots } from '../../pipeline/access/control-slot.js';
-import type { RequestStep } from '../../pipeline/exchange/exchange.js';
+import type { RequestStep, RuleEntry } from '../../pipeline/exchange/exchange.js';
 import { Slot } from '../../pipeline/exchange/slot.js';
 import { CONTINUE } from '../../pipeline/exchange/steps/step-outcome.js';
+import { partsOf } from '../../pipeline/exchange/steps/request-edits.js';
 import type { FilterServices } from '../../pipeline/filters/compile-filters.js';
 import { setProxyHeaders } from '../../scripting/snippets/header-edits.js';
 import { failingClosed } from '../../scripting/snippets/snippet-control.js';
 import { SNIPPET_RUN } from '../../scripting/snippets/snippet-state.js';
 import { BorrowedRun, removeClientHeader } from './borrowed-run.js';
-import { type Lender, runBorrowedFilter, runBorrowedSnippet } from './borrowed-scripts.js';
 
-export interface BorrowedControl extends Lender {
+export interface BorrowedControl {
   readonly step: RuleControl;
+  /** Those of the control's own rule, among which a filter may choose. */
+  readonly backends: RuleEntry['backends'];
+  readonly matches: HttpRule['matches'];
 }
 
 /** @param borrowed by key. */
@@ -106,14 +110,15 @@ function isScript({ role }: RuleControl): boolean {
   return role === 'guard' || role === 'router';
 }
 
-function borrowedSlot(slot: ControlSlot, control: BorrowedControl): ControlSlot {
-  const { step } = control;
+function borrowedSlot(slot: ControlSlot, { step, backends, matches }: BorrowedControl): ControlSlot {
   if (step.role === 'limit') return borrowedLimit(slot);
+  const withSlash = matches.flatMap(({ path }) => (path.type === 'exact' ? `${path.value}/` : []));
   const run: RequestStep['run'] = (exchange) => {
-    if (isTricksterFilter(step)) return runBorrowedFilter(exchange, slot, control);
-    if (step.role === 'router') return runBorrowedSnippet(exchange, slot, control);
     const borrowed = BorrowedRun.of(exchange);
-    return isScript(step) ? borrowed.runScript(slot, { backends: control.backends }) : borrowed.run(slot);
+    if (step.ignoresRedirects === true) return borrowed.runWithoutRedirects(slot);
+    if (isTricksterFilter(step) && withSlash.includes(partsOf(exchange.originalPath)[0]))
+      return borrowed.runWithAddedSlash(slot, backends);
+    return isScript(step) ? borrowed.runScript(slot, backends) : borrowed.run(slot);
   };
   return overriding(slot, { run });
 }

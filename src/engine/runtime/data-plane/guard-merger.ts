@@ -80,7 +80,7 @@ function compileMerged(
   } of others)
     for (const step of controlsOf(stepsOf(source.rule)))
       if (rule.accessControls?.includes(step.key) !== true)
-        borrowed.set(step.key, { step, backends, rule: source.rule });
+        borrowed.set(step.key, { step, backends, matches: source.rule.matches });
   const steps = compileSteps(
     { ...merged, filters: [...rule.filters, ...filters] },
     withBorrowedControls(slots, borrowed),

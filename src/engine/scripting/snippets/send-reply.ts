@@ -1,11 +1,8 @@
-import { isRedirect } from '../../../shared/ir/snippet-redirects.js';
 import type { BlockSettings } from '../../../shared/ir/snippet.js';
 import { FieldList } from '../../pipeline/exchange/message/fields.js';
 import { PlainResponseHead } from '../../pipeline/exchange/message/heads.js';
 import type { SnippetState } from './snippet-state.js';
 import { toHeaderText } from './uri-text.js';
-
-export { isRedirect };
 
 /** The response of `return`, or of a `rewrite` that redirects. */
 export interface Reply {
@@ -14,6 +11,7 @@ export interface Reply {
   readonly text?: string | undefined;
 }
 
+const REDIRECTS: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
 /** nginx's status for closing the connection without a response. */
 const NO_RESPONSE = 444;
 
@@ -48,6 +46,10 @@ export function sendReply({ status, text }: Reply, settings: BlockSettings, stat
     false,
     status >= 400 ? 'snippet-denied' : undefined,
   );
+}
+
+export function isRedirect(status: number): boolean {
+  return REDIRECTS.has(status);
 }
 
 export function toResponse(

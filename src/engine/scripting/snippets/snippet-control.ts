@@ -194,7 +194,7 @@ export class SnippetControl {
 
   #run(block: Block, server: SelectedServer, state: SnippetState): StatementRunner {
     const { uri, args } = state;
-    const runner = new StatementRunner(state.exchange.borrowedPartOf?.(block) ?? block, state).run();
+    const runner = new StatementRunner(block, state).run();
     runner.settings = server.complete(runner.settings);
     const select = (): void => {
       const target = { uri: state.uri, args: state.args, text: state.target, isRewritten: state.uri !== uri };

@@ -5,8 +5,9 @@ import {
   type Condition,
   type RewriteStatement,
   type Statement,
+  type Template,
 } from '../../../shared/ir/snippet.js';
-import { absoluteUrl, type Reply } from './send-reply.js';
+import { absoluteUrl, isRedirect, type Reply } from './send-reply.js';
 import type { SnippetState } from './snippet-state.js';
 import { encodeArgument, encodePath } from './uri-text.js';
 import { rewriteTarget } from '../../../shared/formats/http/rewrite-target.js';
@@ -57,8 +58,7 @@ export class StatementRunner {
       case 'rewrite':
         return !state.matches(statement, statement.pattern, state.uri) || this.#rewrite(statement);
       case 'return':
-        this.reply = { status: statement.status, text: statement.text && state.expand(statement.text) };
-        return false;
+        return this.#return(statement);
       case 'close':
         this.reply = { status: 503 };
         return false;
@@ -75,6 +75,13 @@ export class StatementRunner {
     state.set(statement.variable, state.expand(statement.value));
   }
 
+  #return({ status, text: template }: Extract<Statement, { type: 'return' }>): boolean {
+    const text = template && this.#state.expand(template);
+    if (isRedirect(status) && this.#skipsRedirect(template ?? [], text ?? '')) return true;
+    this.reply = { status, text };
+    return false;
+  }
+
   #holds(condition: Condition): boolean {
     const value = this.#state.get(condition.variable);
     if (condition.test === 'matches') return this.#state.matches(condition, condition.pattern, value);
@@ -88,17 +95,17 @@ export class StatementRunner {
     const state = this.#state;
     // nginx encodes groups only if the client had encoded something.
     const isEncoded = /^[^?%+]*[%+]/.test(state.exchange.originalPath);
-    const isRedirect = flag === 'redirect' || flag === 'permanent';
+    const redirects = flag === 'redirect' || flag === 'permanent';
     const encoders = {
-      path: isRedirect ? encodePath : undefined,
+      path: redirects ? encodePath : undefined,
       query: isEncoded ? encodeArgument : undefined,
     };
     const { path, query } = rewriteTarget(statement, state.args, (template, part) =>
       state.expand(template, encoders[part]),
     );
-    if (isRedirect) {
+    if (redirects) {
       const text = query === '' ? path : `${path}?${query}`;
-      if (this.#skipsRedirect(text)) return true;
+      if (this.#skipsRedirect(statement.path, text)) return true;
       this.reply = { status: flag === 'permanent' ? 301 : 302, text };
       return false;
     }
@@ -111,13 +118,26 @@ export class StatementRunner {
 
   /**
    * The snippet of a rule with a similar path skips a redirect to the request's own URL, which would loop. Its later checks
-   * still run. After an `if`, the redirect may be how the snippet refuses a client, so it is sent.
+   * still run. After an `if`, the redirect may be how the snippet refuses a client, so it is skipped only if no client can
+   * choose its path.
    */
-  #skipsRedirect(target: string): boolean {
-    const { isBorrowed, client, originalPath } = this.#state.exchange;
-    if (isBorrowed !== true || this.#hasTestedCondition) return false;
-    return absoluteUrl(target, this.#state) === `${client.scheme}://${client.authority}${originalPath}`;
+  #skipsRedirect(template: Template, target: string): boolean {
+    const state = this.#state;
+    const { isBorrowed, ignoresRedirects, client, originalPath } = state.exchange;
+    if (ignoresRedirects === true) return true;
+    if (isBorrowed !== true || (this.#hasTestedCondition && !hasFixedPath(template))) return false;
+    const ownUrls = [
+      `${client.scheme}://${client.authority}${originalPath}`,
+      absoluteUrl(originalPath, state),
+    ];
+    return ownUrls.includes(absoluteUrl(target, state));
   }
+}
+
+const ORIGIN_AND_QUERY = ['scheme', 'host', 'http_host', 'is_args', 'args', 'query_string'];
+
+function hasFixedPath(template: Template): boolean {
+  return template.every((part) => typeof part === 'string' || ORIGIN_AND_QUERY.includes(part.variable));
 }
 
 /** `rewrite PATH $uri break` stands for a path that equals its `rewrite-target`, which ingress-nginx does not rewrite. */

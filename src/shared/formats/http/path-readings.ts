@@ -84,11 +84,6 @@ export function foldCase(path: string): string {
   );
 }
 
-/** Removes the final slash, or adds one. */
-export function withSlashToggled(path: string): string {
-  return path.endsWith('/') ? path.slice(0, -1) : `${path}/`;
-}
-
 /** The path by which nginx selects a location. Characters that a path cannot hold literally stay escaped. */
 export function nginxPathOf(path: string): string {
   const decoded = path.replace(/%(?:2[146-9a-cf]|3[abd]|40)/gi, (escape) => decodeURIComponent(escape));
