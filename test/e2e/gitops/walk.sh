@@ -196,7 +196,7 @@ check_pull_requests() {
   check_pull_request 's/ipACL/ipAcl/' '^exit 1: .*not a known field'
   check_pull_request 's|192.0.2.0/24|192.0.0.0/8|' '^exit 1: .*UNPROTECTED'
   check_pull_request 's/name: shop, port/name: shpo, port/' '^exit 1: .*UNREACHABLE'
-  check_pull_request 's/name: shop, namespace/name: web, namespace/; s/HTTPRoute, name: shop/HTTPRoute, name: web/' '^exit 1: .*only a running gateway'
+  check_pull_request 's/^  name: shop$/  name: web/; s/HTTPRoute, name: shop/HTTPRoute, name: web/' '^exit 1: .*only a running gateway'
 }
 
 has_crashed_pod() { kubectl -n trickster-gateway get pods -l $PODS -o jsonpath='{..restartCount}' | matches '[1-9]'; }
