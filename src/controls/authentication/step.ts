@@ -105,7 +105,11 @@ function asBuiltIn(authenticator: Authenticator): Authenticator {
     close: () => authenticator.close?.(),
     authenticate: (exchange) =>
       withNothingHidden(exchange, () =>
-        checks.once(exchange, exchange.request, () => authenticator.authenticate(exchange)),
+        checks.once(
+          exchange,
+          () => exchange.request,
+          () => authenticator.authenticate(exchange),
+        ),
       ),
   };
 }

@@ -34,6 +34,18 @@ const CASES: Readonly<Record<string, readonly [object, object?]>> = {
     { ...service('/shared'), nginx: { authSnippet: 'proxy_set_header X-Page $uri;' } },
   ],
   'path-in-auth-request': [authRequest('proxy_set_header X-Page $page;')],
+  'cached-token': [
+    {
+      authentication: {
+        service: {
+          ...service('/exchange').authentication.service,
+          responseHeaders: ['X-User', 'Authorization'],
+          cache: { key: ['header:Authorization'] },
+        },
+      },
+    },
+  ],
+  'added-role': [service('/shared')],
   'replaced-password': [
     { authentication: { basic: { ...BASIC, forwardCredentials: true } } },
     {
@@ -68,7 +80,8 @@ describe("a login of a request that a snippet's rewrite sends to another rule", 
       const isDenied = headers['x-role'] === 'admin' || headers['x-page'] === '/new/x';
       response
         .writeHead(isDenied ? 403 : 200, {
-          'x-user': url === '/root' ? 'root' : 'ann',
+          'x-user': { '/root': 'root', '/exchange': headers.authorization }[url] ?? 'ann',
+          'x-role': 'admin',
           authorization: 'Bearer a',
         })
         .end();
@@ -113,6 +126,11 @@ describe("a login of a request that a snippet's rewrite sends to another rule", 
       }));
       if (own) fixture.traffic(name, { targetRefs, ...own });
     }
+    fixture.traffic('added-role', {
+      authentication: {
+        service: { ...service('/role').authentication.service, responseHeaders: ['X-Role'] },
+      },
+    });
     fixture.listenerSet('tokens', undefined, RULES[0]);
     const tokens = { kind: 'ListenerSet', name: 'tokens' };
     fixture.object(k8s.httpRoute('shop/tokens-new', tokens, [{ backendRefs: [{ name: 'app', port: 80 }] }]));
@@ -153,6 +171,17 @@ describe("a login of a request that a snippet's rewrite sends to another rule", 
 
   it('is called once, although a later login has replaced its identity', async () => {
     expect(await send('two-logins')).to.deep.equal(['/root', '/shared', '/new/x ann']);
+  });
+
+  it('caches no decision under the token that it has returned', async () => {
+    const as = (user: string) => send('cached-token', { authorization: user });
+    expect(await as('ann')).to.deep.equal(['/exchange', '/new/x ann']);
+    expect(await as('bob')).to.deep.equal(['/exchange', '/new/x bob']);
+    expect(await as('ann')).to.deep.equal(['/new/x ann']);
+  });
+
+  it('is called again if a login that only the first rule has added a header', async () => {
+    expect(await send('added-role')).to.deep.equal(['/shared', '/role', '/shared', '403']);
   });
 
   it('does not verify the password again, which a later login has replaced', async () => {

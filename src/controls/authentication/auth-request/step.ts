@@ -37,6 +37,7 @@ import {
   stripperOf,
 } from '../../../engine/pipeline/exchange/authentication/auth-service.js';
 import { isVerifiedHeader } from '../../../engine/pipeline/exchange/authentication/caller.js';
+import { lazy } from '../../../shared/util/lazy.js';
 import { LoginChecks } from '../../../engine/pipeline/exchange/authentication/login-checks.js';
 import { PROXY_AUTHORIZATION } from '../../../engine/base/http/known-fields.js';
 import { fieldsForService } from '../../../engine/pipeline/exchange/authentication/credentials.js';
@@ -94,7 +95,7 @@ export class ServiceAuthenticator implements Authenticator {
   readonly #options: AuthRequestOptions;
   readonly #decisions = new ExpiringMap<AuthOutcome>(MAX_REMEMBERED);
   readonly #pending = new Map<string, { readonly target: string; readonly decision: Promise<Outcome> }>();
-  readonly #checks = new LoginChecks<Promise<Outcome>>();
+  readonly #checks = new LoginChecks<Outcome | Promise<Outcome>>();
   readonly #outage = new OutageCheck();
   readonly #responseHeaders: readonly string[];
   /** The headers by which the service names a user. */
@@ -132,17 +133,27 @@ export class ServiceAuthenticator implements Authenticator {
     guardCheckedHeaders(exchange.request.fields, this.#requestHeaders);
     const run = snippet && new AuthSnippetRun(snippet, key, exchange, this.#claimsOf(exchange));
     const outcome =
-      run?.status === undefined ? await this.#responseFor(exchange, run) : decidedBySnippet(run.status);
+      run?.status === undefined ? await this.#check(exchange, run) : decidedBySnippet(run.status);
     if (exchange.closed) return CLIENT_LEFT;
     if ('fields' in outcome) run?.exportVariables(outcome);
     return this.#evaluate(outcome, exchange, run);
   }
 
-  #responseFor(exchange: SnippetExchange, run: AuthSnippetRun | undefined): Outcome | Promise<Outcome> {
+  /** A rerouted request must not reach the decision cache again, because a login may have replaced its key. */
+  #check(exchange: SnippetExchange, run: AuthSnippetRun | undefined): Outcome | Promise<Outcome> {
+    const query = lazy(() => {
+      const head = this.#queryAbout(exchange);
+      run?.editRequest(head);
+      return head;
+    });
+    return this.#checks.once(exchange, query, () => this.#responseFor(exchange, query));
+  }
+
+  #responseFor(exchange: SnippetExchange, query: () => RequestHead): Outcome | Promise<Outcome> {
     const { memory } = this.#options;
-    if (!memory) return this.#callService(exchange, run);
+    if (!memory) return this.#callService(exchange, query());
     const listed = decisionKeyOf(memory.key, exchange, this.#claimsOf(exchange));
-    if (listed === undefined) return this.#callService(exchange, run);
+    if (listed === undefined) return this.#callService(exchange, query());
     const target = targetKeyOf(exchange);
     // Without identity headers, the admission of a public path looks like that of a login.
     const key = this.#userHeaders.length === 0 ? listed + target : listed;
@@ -150,12 +161,12 @@ export class ServiceAuthenticator implements Authenticator {
     const cached = this.#decisions.get(key, nowMs) ?? this.#decisions.get(key + target, nowMs);
     if (cached) return cached;
     const pending = this.#pending.get(key);
-    if (!pending) return this.#learn(key, target, this.#callService(exchange, run), memory);
+    if (!pending) return this.#learn(key, target, this.#callService(exchange, query()), memory);
     return pending.decision.then((outcome) => {
       const applies =
         this.#isShared(outcome, memory.key) &&
         (pending.target === target || !this.#admitsWithoutIdentity(outcome));
-      return applies || exchange.closed ? outcome : this.#callService(exchange, run);
+      return applies || exchange.closed ? outcome : this.#callService(exchange, query());
     });
   }
 
@@ -196,12 +207,8 @@ export class ServiceAuthenticator implements Authenticator {
     return names.every((name) => outcome.fields.getAll(name).join('') === '');
   }
 
-  #callService(exchange: SnippetExchange, run: AuthSnippetRun | undefined): Promise<Outcome> {
-    const head = this.#queryAbout(exchange);
-    run?.editRequest(head);
-    return this.#checks.once(exchange, head, () =>
-      this.#options.failOpen ? this.#sendFailingOpen(exchange, head) : this.#send(exchange, head),
-    );
+  #callService(exchange: SnippetExchange, head: RequestHead): Promise<Outcome> {
+    return this.#options.failOpen ? this.#sendFailingOpen(exchange, head) : this.#send(exchange, head);
   }
 
   async #sendFailingOpen(exchange: SnippetExchange, head: RequestHead): Promise<Outcome> {

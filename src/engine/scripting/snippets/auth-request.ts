@@ -200,7 +200,7 @@ export class SnippetAuthenticator implements Authenticator {
     if (isPage) return call();
     return this.#checks
       .getOrInsertComputed(pass.origin, () => new LoginChecks())
-      .once(state.exchange, head, call);
+      .once(state.exchange, () => head, call);
   }
 }
 

@@ -38,17 +38,21 @@ export class LoginChecks<Result> {
   /**
    * Calls `check`, unless this request already has a result for the same input.
    *
-   * @param input the request that the login checks, or sends to its service.
+   * @param inputOf returns the request that the login checks, or sends to its service.
    */
-  once(exchange: StepExchange, input: RequestHead, check: () => Result): Result {
+  once(exchange: StepExchange, inputOf: () => RequestHead, check: () => Result): Result {
     const former = FORMER_IDENTITY.get(exchange);
     if (!former) return check();
+    const input = inputOf();
     const checks = this.#checks.get(exchange) ?? [];
     const current = exchange.caller?.identity.slice(former.length) ?? [];
+    // The former rule's logins wrote this header, and this rule's logins have yet to replace it.
+    const isOldIdentity = (name: string): boolean =>
+      exchange.rule?.guards?.isIdentityHeader(name) === true &&
+      hasValuesOf(former, input.fields, name) &&
+      valuesOf(current, name).length === 0;
     // `CDN-Loop` is written when a request is sent.
-    const isNoInput = (name: string): boolean =>
-      name === 'cdn-loop' ||
-      (hasValuesOf(former, input.fields, name) && valuesOf(current, name).length === 0);
+    const isNoInput = (name: string): boolean => name === 'cdn-loop' || isOldIdentity(name);
     const known = checks.find(
       (one) =>
         this.#targetOf(one.input) === this.#targetOf(input) &&
@@ -69,7 +73,6 @@ export class LoginChecks<Result> {
   }
 }
 
-/** An identity header that the logins of a former rule have left is their output, and so no new input. */
 function hasValuesOf(identity: readonly string[], fields: Fields, name: string): boolean {
   return fields.has(name) && fields.getAll(name).every((value) => valuesOf(identity, name).includes(value));
 }
