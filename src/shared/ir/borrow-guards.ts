@@ -9,7 +9,6 @@ import {
   isTricksterFilter,
   restricts,
   type RuleControl,
-  stepsOf,
 } from './request-order.js';
 
 /**
@@ -51,19 +50,10 @@ export const withoutLimits = perObject((rule: HttpRule): HttpRule =>
   without(rule, ({ role, key }) => role === 'limit' || key.startsWith('body-limit/')),
 );
 
-/**
- * A rule as it applies in another case, or with a final slash. In ingress-nginx's classes, a redirect covers one spelling,
- * so a snippet that only redirects counts only for the variables and headers of the rule's other guards.
- */
-export const forOtherSpellings = perObject((rule: HttpRule): HttpRule => {
-  const others = without(rule, (step) => step.onlyRedirects === true);
-  if (rule.matchesDecodedPath !== true || others === rule) return rule;
-  if (guardNamesOf(others).length === 0) return others;
-  const steps = stepsOf(rule).map((step) =>
-    isControl(step) && step.onlyRedirects === true ? { ...step, ignoresRedirects: true } : step,
-  );
-  return { ...rule, steps };
-});
+/** A rule as it applies in another case, or with a final slash. In ingress-nginx's classes, a redirect covers one spelling. */
+export const forOtherSpellings = perObject((rule: HttpRule): HttpRule =>
+  rule.matchesDecodedPath === true ? without(rule, (step) => step.onlyRedirects === true) : rule,
+);
 
 /** The keys of the snippets that redirect every request. */
 export function redirectingSnippetsOf({ steps = [] }: HttpRule): readonly string[] {

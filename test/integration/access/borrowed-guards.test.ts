@@ -208,6 +208,7 @@ describe('the guards of a rule with a similar path', function () {
     site(name, EXACT, snippet(`${text} more_clear_input_headers X-Key;`));
   site('thendeny', EXACT, snippet(`${ifGet('add_header X-A a; return 301 /docs/;')} deny all;`));
   site('thenlogin', EXACT, snippet(`${CONDITIONAL.fixed} ${LOGIN}`));
+  site('always', {}, snippet('return 302 /$cookie_lang;'));
   site('chosen', {}, snippet('if ($cookie_session = "") { return 302 /$cookie_lang; }'));
   site(
     'renewed',
@@ -376,6 +377,7 @@ describe('the guards of a rule with a similar path', function () {
 
   it('send a redirect whose path the client has chosen', async () => {
     expect(await statusesOf('chosen', ['/API/x'], { cookie: 'lang=API/x' })).to.deep.equal([302]);
+    expect(await statusesOf('always', ['/api%2Fx'], { cookie: 'lang=api%2Fx' })).to.deep.equal([302]);
   });
 
   it('leave the cookie that auth_request renews to its own rule', async () => {

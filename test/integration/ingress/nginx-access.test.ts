@@ -62,6 +62,7 @@ describeOverProtocols('basic authentication and satisfy annotations of ingress-n
     ['/d', 'Exact', 'if ($arg_old) { return 301 /new; } deny all;', '/d/', 403],
     ['/e', 'Prefix', 'if ($arg_old) { return 301 /new; } if ($arg_key != a) { return 403; }', '/E', 403],
     ['/f', 'Prefix', 'if ($cookie_session = "") { return 302 /login; }', '/%66', 302],
+    ['/g', 'Prefix', 'if ($cookie_session = "") { return 302 /login; }', '/G/..;/g/users', 302],
   ] as const;
   for (const [index, [path, type, text]] of SNIPPETS.entries())
     fixture.ingress(`snippet${index}`, JSON.stringify({ 'configuration-snippet': `${TRACE} ${text}` }), {
@@ -72,17 +73,6 @@ describeOverProtocols('basic authentication and satisfy annotations of ingress-n
     'moved',
     '{whitelist-source-range: 192.0.2.0/24, configuration-snippet: "return 301 /new;"}',
     { host: 'site.test', paths: { '/moved': 'Prefix' } },
-  );
-
-  fixture.service('roles', ({ url }, response) => response.writeHead(url === '/staff' ? 403 : 200).end());
-  fixture.ingress(
-    'reports',
-    JSON.stringify({
-      'auth-url': 'http://roles.shop.svc.cluster.local/$role',
-      'configuration-snippet':
-        'set $role $arg_role; more_clear_input_headers X-Role; rewrite ^/reports/old /reports redirect;',
-    }),
-    { host: 'site.test', paths: { '/reports': 'Prefix' } },
   );
 
   before(() => fixture.start());
@@ -97,14 +87,6 @@ describeOverProtocols('basic authentication and satisfy annotations of ingress-n
     for (const [, , text, path, status] of SNIPPETS)
       expect((await site.sendRequest(path)).status, text).to.equal(status);
     expect((await site.sendRequest('/Moved')).status).to.equal(403);
-  });
-
-  it('apply the variables and header removals of a redirecting snippet in another case', async () => {
-    for (const path of ['/reports', '/Reports'])
-      expect((await site.sendRequest(`${path}?role=staff`)).status, path).to.equal(403);
-    await site.sendRequest('/Reports?role=guest', { headers: { 'x-role': 'forged' } });
-    expect(site.service.requests.at(-1)).to.include({ url: '/Reports?role=guest' });
-    expect(site.service.requests.at(-1)?.headers).not.to.have.property('x-role');
   });
 
   it('let a longer regular expression replace a protected path, as in nginx', async () => {

@@ -77,7 +77,7 @@ export class StatementRunner {
 
   #return({ status, text: template }: Extract<Statement, { type: 'return' }>): boolean {
     const text = template && this.#state.expand(template);
-    if (isRedirect(status) && this.#skipsRedirect(template ?? [], text ?? '')) return true;
+    if (isRedirect(status) && this.#leadsToFixedOwnPath(template ?? [], text ?? '')) return true;
     this.reply = { status, text };
     return false;
   }
@@ -105,7 +105,7 @@ export class StatementRunner {
     );
     if (redirects) {
       const text = query === '' ? path : `${path}?${query}`;
-      if (this.#skipsRedirect(statement.path, text)) return true;
+      if (this.#rewritesToOwnUrl(text) || this.#leadsToFixedOwnPath(statement.path, text)) return true;
       this.reply = { status: flag === 'permanent' ? 301 : 302, text };
       return false;
     }
@@ -118,23 +118,24 @@ export class StatementRunner {
 
   /**
    * The snippet of a rule with a similar path skips a redirect to the request's own URL, which would loop. Its later checks
-   * still run. After an `if`, the redirect may be how the snippet refuses a client, so it is skipped only if no client can
-   * choose its path.
+   * still run. After an `if`, the redirect may be how the snippet refuses a client, so it is sent.
    */
-  #skipsRedirect(template: Template, target: string): boolean {
+  #rewritesToOwnUrl(target: string): boolean {
+    const { isBorrowed, client, originalPath } = this.#state.exchange;
+    if (isBorrowed !== true || this.#hasTestedCondition) return false;
+    return absoluteUrl(target, this.#state) === `${client.scheme}://${client.authority}${originalPath}`;
+  }
+
+  /** Such a snippet also skips it wherever it stands, if no client can choose its path. */
+  #leadsToFixedOwnPath(template: Template, target: string): boolean {
     const state = this.#state;
-    const { isBorrowed, ignoresRedirects, client, originalPath } = state.exchange;
-    if (ignoresRedirects === true) return true;
-    if (isBorrowed !== true || (this.#hasTestedCondition && !hasFixedPath(template))) return false;
-    const ownUrls = [
-      `${client.scheme}://${client.authority}${originalPath}`,
-      absoluteUrl(originalPath, state),
-    ];
-    return ownUrls.includes(absoluteUrl(target, state));
+    const { isBorrowed, originalPath } = state.exchange;
+    if (isBorrowed !== true || !hasFixedPath(template)) return false;
+    return absoluteUrl(target, state) === absoluteUrl(originalPath, state);
   }
 }
 
-const ORIGIN_AND_QUERY = ['scheme', 'host', 'http_host', 'is_args', 'args', 'query_string'];
+const ORIGIN_AND_QUERY = ['scheme', 'host', 'is_args', 'args', 'query_string'];
 
 function hasFixedPath(template: Template): boolean {
   return template.every((part) => typeof part === 'string' || ORIGIN_AND_QUERY.includes(part.variable));
