@@ -11,7 +11,9 @@ import { lazy, perObject } from '../../shared/util/lazy.js';
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { TricksterTrafficPolicy } from '../apis/policy/traffic/trickster-traffic-policy.js';
 import type { AnyRoute } from '../graph/nodes/kind-resolver.js';
+import { hostnameChain } from '../graph/references/hostname.js';
 import { selects } from '../graph/references/label-selector.js';
+import { sameValue } from '../kube/watch/same-value.js';
 import { matchesOf, overlapTest, type RouteMatch } from './route-matches.js';
 
 interface Policies {
@@ -84,17 +86,24 @@ export class ChangedMatches {
     const current = [...served, ...renamed].flatMap(matchesOf);
     const former = new Set(this.#formerPolicies.keys());
     const lost = matchesIn(this.#lost);
+    const hasLostPolicy = (match: RouteMatch): boolean =>
+      !policiesOf(match, former).isSubsetOf(policiesOf(match, policies));
     const overlapsChange = overlapTest([
       ...lost,
       ...matchesIn(this.#gained),
-      ...current.filter(
-        (match) => former.size > 0 && !policiesOf(match, former).isSubsetOf(policiesOf(match, policies)),
-      ),
+      ...(former.size === 0
+        ? []
+        : current.filter(overlapTest(waiting.flatMap(matchesOf))).filter(hasLostPolicy)),
     ]);
     // A hostname that has lost its last route leaves all its paths to a wildcard.
-    const lostHostnames = hostnamesOf(lost).difference(hostnamesOf(current));
-    const refuses = (match: RouteMatch): boolean =>
-      lostHostnames.has(match.hostname) || overlapsChange(match);
+    const [lostHostnames, servedHostnames] = [hostnamesOf(lost), hostnamesOf(current)];
+    const hasLostHostname = ({ hostname }: RouteMatch): boolean => {
+      const closest = hostnameChain(hostname).find(
+        (one) => servedHostnames.has(one) || lostHostnames.has(one),
+      );
+      return closest !== undefined && !servedHostnames.has(closest);
+    };
+    const refuses = (match: RouteMatch): boolean => hasLostHostname(match) || overlapsChange(match);
     return { renamed, refusing: new Set(waiting.filter((route) => matchesOf(route).some(refuses))) };
   }
 
@@ -127,7 +136,10 @@ function changedIn(
   const others = new Map(other && matchesOf(other).map((match) => [match.signature, match]));
   return (route ? matchesOf(route) : []).filter((match) => {
     const same = others.get(match.signature);
-    return !same || !policiesOf(match, policies).isSubsetOf(policiesOf(same, policies));
+    if (!same) return true;
+    const isSameTarget =
+      same.ruleName === match.ruleName && sameValue(same.route.metadata.labels, match.route.metadata.labels);
+    return !isSameTarget && !policiesOf(match, policies).isSubsetOf(policiesOf(same, policies));
   });
 }
 

@@ -1,5 +1,6 @@
 /** Lists the matches of a route as it is written, and finds those that can receive the same request. */
 import { literalStartOf } from '../../shared/formats/regex/pattern-structure.js';
+import { appendTo } from '../../shared/util/collections/collections.js';
 import { perObject } from '../../shared/util/lazy.js';
 import type { GrpcMethodMatch } from '../apis/gateway/grpc-route.js';
 import { requiredPoliciesOf } from '../apis/ingress/required-policies-annotation.js';
@@ -14,8 +15,8 @@ export interface RouteMatch {
   /** `HTTP`, which includes gRPC, or the kind of any other route. */
   readonly protocol: string;
   readonly hostname: string;
-  /** The segments with which each of its paths begins, in lower case. An empty one ends an exact path. */
-  readonly segments: readonly string[];
+  /** The text with which each of its paths begins, in lower case and with a final slash. `?` ends an exact path. */
+  readonly pathStart: string;
   /** The parent, the hostname and the match. */
   readonly key: string;
   /** The key, and everything else of the rule except its name. */
@@ -43,11 +44,11 @@ export const matchesOf = perObject((route: AnyRoute): readonly RouteMatch[] => {
   return rules.flatMap(({ name: ruleName, matches = [], ...rest }) => {
     const behavior = JSON.stringify([requiresPolicy, others, rest]);
     return orDefault(matches, {}).flatMap((match) => {
-      const segments = segmentsOf(match);
+      const pathStart = pathStartOf(match);
       return parents.flatMap((parent) =>
         hostnames.map((hostname) => {
           const key = JSON.stringify([kind, parent, hostname, match]);
-          return { route, ruleName, protocol, hostname, segments, key, signature: key + behavior };
+          return { route, ruleName, protocol, hostname, pathStart, key, signature: key + behavior };
         }),
       );
     });
@@ -58,15 +59,13 @@ function orDefault<T>(items: readonly T[], fallback: T): readonly T[] {
   return items.length > 0 ? items : [fallback];
 }
 
-function segmentsOf({ path, method }: Match): readonly string[] {
-  const split = (text: string): readonly string[] => text.toLowerCase().split('/');
+function pathStartOf({ path, method }: Match): string {
+  const directory = (text: string): string => text.toLowerCase().replace(/\/?$/, '/');
   if (typeof method === 'object' && 'service' in method && method.type === 'Exact')
-    return split(method.service);
-  if (!path) return [];
-  // The last segment of an expression's literal start may be incomplete.
-  if (path.type === 'RegularExpression')
-    return split(literalStartOf(path.value, true)).slice(0, -1).filter(Boolean);
-  return [...split(path.value).filter(Boolean), ...(path.type === 'Exact' ? [''] : [])];
+    return directory(`/${method.service}/${method.method ?? ''}`);
+  if (!path) return '';
+  if (path.type === 'RegularExpression') return literalStartOf(path.value, true).toLowerCase();
+  return directory(path.value) + (path.type === 'Exact' ? '?' : '');
 }
 
 /**
@@ -74,30 +73,15 @@ function segmentsOf({ path, method }: Match): readonly string[] {
  * other. Parents are not compared, because different ones can share a listener.
  */
 export function overlapTest(matches: readonly RouteMatch[]): (match: RouteMatch) => boolean {
-  const pathsByHost = new PrefixTree<PrefixTree<true>>();
-  const hostOf = ({ protocol, hostname }: RouteMatch): readonly string[] => [
-    protocol,
-    ...hostnameChain(hostname).toReversed(),
-  ];
+  const byHostname = Map.groupBy(matches, ({ hostname }) => hostname);
+  const byWildcard = new Map<string, RouteMatch[]>();
   for (const match of matches)
-    pathsByHost.add(hostOf(match), () => new PrefixTree()).add(match.segments, () => true);
-  return (match) =>
-    pathsByHost.overlapping(hostOf(match)).some((paths) => paths.overlapping(match.segments).some(Boolean));
-}
-
-class PrefixTree<T> {
-  readonly #children = new Map<string, PrefixTree<T>>();
-  #value: T | undefined;
-
-  add([first, ...rest]: readonly string[], create: () => T): T {
-    if (first === undefined) return (this.#value ??= create());
-    return this.#children.getOrInsertComputed(first, () => new PrefixTree()).add(rest, create);
-  }
-
-  /** Yields the values whose keys are a prefix of this key, or begin with it. */
-  *overlapping([first, ...rest]: readonly string[]): Generator<T> {
-    if (this.#value !== undefined) yield this.#value;
-    if (first === undefined) for (const child of this.#children.values()) yield* child.overlapping([]);
-    else yield* this.#children.get(first)?.overlapping(rest) ?? [];
-  }
+    for (const wildcard of hostnameChain(match.hostname).slice(1)) appendTo(byWildcard, wildcard, match);
+  return ({ protocol, hostname, pathStart }) => {
+    const sharesPath = (other: RouteMatch): boolean =>
+      other.protocol === protocol &&
+      (other.pathStart.startsWith(pathStart) || pathStart.startsWith(other.pathStart));
+    const groups = [byWildcard.get(hostname), ...hostnameChain(hostname).map((one) => byHostname.get(one))];
+    return groups.some((group) => group?.some(sharesPath));
+  };
 }

@@ -43,6 +43,7 @@ describe('a change of several objects, while new routes wait for their policies'
     rules: [{ backendRefs: [{ name: 'web', port: 80 }] }],
   });
   const WILDCARD = withSpec(route('w', ['all']), { hostnames: ['*.test'] });
+  const WILDCARD_OF_ALL = withSpec(route('w', ['all']), { hostnames: [] });
   const SELECTING = k8s.manifest('TricksterTrafficPolicy', 'shop/p', {
     targetSelectors: [{ kind: 'HTTPRoute', matchLabels: { acl: 'office' } }],
     ...DENY,
@@ -173,11 +174,15 @@ describe('a change of several objects, while new routes wait for their policies'
       [[WILDCARD, route('a', ['old']), policy('p', 'a')], '404 404'],
       [[WILDCARD, route('b', ['admin']), policy('p', 'b')], '404 500'],
     ],
+    "replacing a wildcard's only route does not leave a hostname below it to a broader wildcard": [
+      [[WILDCARD_OF_ALL, withSpec(route('a', ['old']), { hostnames: ['*.test'] })], '404 404'],
+      [[WILDCARD_OF_ALL, route('b', ['admin']), policy('p', 'b')], '404 500'],
+    ],
     'changes of rules that cannot get its requests leave a new route to the broader one': [
       [
         [
           route('w', ['all']),
-          matching('x', 'RegularExpression', '/img/.*'),
+          matching('x', 'RegularExpression', '/img(/.*)?'),
           matching('e', 'Exact', '/'),
           grpc('a.V1'),
           TCP,
@@ -187,7 +192,7 @@ describe('a change of several objects, while new routes wait for their policies'
       [
         [
           route('w', ['all']),
-          matching('x', 'RegularExpression', '/img/.+'),
+          matching('x', 'RegularExpression', '/img(/.+)?'),
           grpc('a.V2'),
           route('a', ['admin']),
         ],
