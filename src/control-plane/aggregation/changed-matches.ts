@@ -95,14 +95,7 @@ export class ChangedMatches {
         ? []
         : current.filter(overlapTest(waiting.flatMap(matchesOf))).filter(hasLostPolicy)),
     ]);
-    // A hostname that has lost its last route leaves all its paths to a wildcard.
-    const [lostHostnames, servedHostnames] = [hostnamesOf(lost), hostnamesOf(current)];
-    const hasLostHostname = ({ hostname }: RouteMatch): boolean => {
-      const closest = hostnameChain(hostname).find(
-        (one) => servedHostnames.has(one) || lostHostnames.has(one),
-      );
-      return closest !== undefined && !servedHostnames.has(closest);
-    };
+    const hasLostHostname = lostHostnameTest(hostnamesOf(lost), hostnamesOf(current));
     const refuses = (match: RouteMatch): boolean => hasLostHostname(match) || overlapsChange(match);
     return { renamed, refusing: new Set(waiting.filter((route) => matchesOf(route).some(refuses))) };
   }
@@ -150,6 +143,19 @@ function append(changes: Map<string, Change>, change: Change): void {
 
 function matchesIn(changes: ReadonlyMap<string, Change>): readonly RouteMatch[] {
   return Array.from(changes.values(), ({ match }) => match);
+}
+
+/** A hostname that has lost its last route leaves all its paths to a wildcard. The test finds the matches that could serve it. */
+function lostHostnameTest(
+  lost: ReadonlySet<string>,
+  served: ReadonlySet<string>,
+): (match: RouteMatch) => boolean {
+  const gone = lost.difference(served);
+  const covering = new Set(gone.values().flatMap(hostnameChain));
+  return ({ hostname }) => {
+    const closest = hostnameChain(hostname).find((one) => served.has(one) || gone.has(one));
+    return (closest !== undefined && gone.has(closest)) || (covering.has(hostname) && !served.has(hostname));
+  };
 }
 
 function hostnamesOf(matches: readonly RouteMatch[]): ReadonlySet<string> {

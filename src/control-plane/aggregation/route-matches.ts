@@ -1,10 +1,10 @@
 /** Lists the matches of a route as it is written, and finds those that can receive the same request. */
+import { decodedPath } from '../../shared/formats/http/path-readings.js';
 import { literalStartOf } from '../../shared/formats/regex/pattern-structure.js';
 import { appendTo } from '../../shared/util/collections/collections.js';
 import { perObject } from '../../shared/util/lazy.js';
 import type { GrpcMethodMatch } from '../apis/gateway/grpc-route.js';
 import { requiredPoliciesOf } from '../apis/ingress/required-policies-annotation.js';
-import type { UnsupportedValue } from '../apis/unsupported-value.js';
 import type { AnyRoute } from '../graph/nodes/kind-resolver.js';
 import { hostnameChain } from '../graph/references/hostname.js';
 
@@ -15,7 +15,7 @@ export interface RouteMatch {
   /** `HTTP`, which includes gRPC, or the kind of any other route. */
   readonly protocol: string;
   readonly hostname: string;
-  /** The text with which each of its paths begins, in lower case and with a final slash. `?` ends an exact path. */
+  /** The text with which each of its paths begins, decoded, in lower case and with a final slash. `?` ends an exact path. */
   readonly pathStart: string;
   /** The parent, the hostname and the match. */
   readonly key: string;
@@ -25,7 +25,7 @@ export interface RouteMatch {
 
 interface Match {
   readonly path?: { readonly type: unknown; readonly value: string };
-  readonly method?: string | UnsupportedValue | GrpcMethodMatch;
+  readonly method?: string | GrpcMethodMatch;
 }
 
 interface Rule {
@@ -64,8 +64,8 @@ function pathStartOf({ path, method }: Match): string {
   if (typeof method === 'object' && 'service' in method && method.type === 'Exact')
     return directory(`/${method.service}/${method.method ?? ''}`);
   if (!path) return '';
-  if (path.type === 'RegularExpression') return literalStartOf(path.value, true).toLowerCase();
-  return directory(path.value) + (path.type === 'Exact' ? '?' : '');
+  if (path.type === 'RegularExpression') return decodedPath(literalStartOf(path.value, true)).toLowerCase();
+  return directory(decodedPath(path.value)) + (path.type === 'Exact' ? '?' : '');
 }
 
 /**

@@ -178,6 +178,17 @@ describe('a change of several objects, while new routes wait for their policies'
       [[WILDCARD_OF_ALL, withSpec(route('a', ['old']), { hostnames: ['*.test'] })], '404 404'],
       [[WILDCARD_OF_ALL, route('b', ['admin']), policy('p', 'b')], '404 500'],
     ],
+    "replacing a hostname's only route by a wildcard does not leave it to a broader wildcard": [
+      [[WILDCARD_OF_ALL, route('a', ['old'])], '404 404'],
+      [
+        [WILDCARD_OF_ALL, withSpec(route('b', ['admin']), { hostnames: ['*.test'] }), policy('p', 'b')],
+        '404 500',
+      ],
+    ],
+    'a successor with an escaped path refuses its requests': [
+      [[route('w', ['all']), route('a', ['admin']), policy('p', 'a')], '200 403'],
+      [[route('w', ['all']), matching('b', 'PathPrefix', '/%61dmin'), policy('p', 'b')], '200 500'],
+    ],
     'changes of rules that cannot get its requests leave a new route to the broader one': [
       [
         [
