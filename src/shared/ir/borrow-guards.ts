@@ -4,6 +4,7 @@ import { modifiedHeaders } from './http-filter.js';
 import type { HttpRule } from './http.js';
 import { mergeGuards, pathsOf } from './merge-guards.js';
 import {
+  authenticates,
   isControl,
   isPolicyRewrite,
   isTricksterFilter,
@@ -50,9 +51,14 @@ export const withoutLimits = perObject((rule: HttpRule): HttpRule =>
   without(rule, ({ role, key }) => role === 'limit' || key.startsWith('body-limit/')),
 );
 
-/** A rule as it applies in another case, or with a final slash. In ingress-nginx's classes, a redirect covers one spelling. */
+/**
+ * A rule as it applies in another case, or with a final slash. In ingress-nginx's classes, a redirect covers one spelling.
+ * Beside a login its snippet stays, because the login may depend on that snippet's variables and headers.
+ */
 export const forOtherSpellings = perObject((rule: HttpRule): HttpRule =>
-  rule.matchesDecodedPath === true ? without(rule, (step) => step.onlyRedirects === true) : rule,
+  rule.matchesDecodedPath === true && rule.steps?.some(authenticates) !== true
+    ? without(rule, (step) => step.onlyRedirects === true)
+    : rule,
 );
 
 /** The keys of the snippets that redirect every request. */

@@ -201,14 +201,16 @@ describe('the guards of a rule with a similar path', function () {
   const LOGIN = 'if ($cookie_session = "") { return 302 /login; }';
   const CONDITIONAL = {
     fixed: ifGet('return 301 /docs/$is_args$args;'),
-    absolute: ifGet('return 302 $scheme://$host/docs/$is_args$args;'),
+    absolute: ifGet('return 302 $scheme://$http_host/docs/$is_args$args;'),
     rewritten: ifGet('rewrite ^ /docs/ permanent;'),
   };
-  for (const [name, text] of Object.entries(CONDITIONAL))
+  Object.entries(CONDITIONAL).forEach(([name, text]) => {
     site(name, EXACT, snippet(`${text} more_clear_input_headers X-Key;`));
+  });
   site('thendeny', EXACT, snippet(`${ifGet('add_header X-A a; return 301 /docs/;')} deny all;`));
   site('thenlogin', EXACT, snippet(`${CONDITIONAL.fixed} ${LOGIN}`));
   site('always', {}, snippet('return 302 /$cookie_lang;'));
+  site('alwaysrewrite', {}, snippet('rewrite ^ /$cookie_lang redirect;'));
   site('chosen', {}, snippet('if ($cookie_session = "") { return 302 /$cookie_lang; }'));
   site(
     'renewed',
@@ -377,7 +379,8 @@ describe('the guards of a rule with a similar path', function () {
 
   it('send a redirect whose path the client has chosen', async () => {
     expect(await statusesOf('chosen', ['/API/x'], { cookie: 'lang=API/x' })).to.deep.equal([302]);
-    expect(await statusesOf('always', ['/api%2Fx'], { cookie: 'lang=api%2Fx' })).to.deep.equal([302]);
+    for (const name of ['always', 'alwaysrewrite'])
+      expect(await statusesOf(name, ['/api%2Fx'], { cookie: 'lang=api%2Fx' })).to.deep.equal([302]);
   });
 
   it('leave the cookie that auth_request renews to its own rule', async () => {

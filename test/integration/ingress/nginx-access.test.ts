@@ -75,6 +75,17 @@ describeOverProtocols('basic authentication and satisfy annotations of ingress-n
     { host: 'site.test', paths: { '/moved': 'Prefix' } },
   );
 
+  fixture.service('roles', ({ url }, response) => response.writeHead(url === '/staff' ? 403 : 200).end());
+  fixture.ingress(
+    'reports',
+    JSON.stringify({
+      'auth-url': 'http://roles.shop.svc.cluster.local/$role',
+      'configuration-snippet':
+        'set $role $arg_role; more_clear_input_headers X-Role; rewrite ^/reports/old /reports redirect;',
+    }),
+    { host: 'site.test', paths: { '/reports': 'Prefix' } },
+  );
+
   before(() => fixture.start());
   after(() => fixture.stop());
 
@@ -87,6 +98,14 @@ describeOverProtocols('basic authentication and satisfy annotations of ingress-n
     for (const [, , text, path, status] of SNIPPETS)
       expect((await site.sendRequest(path)).status, text).to.equal(status);
     expect((await site.sendRequest('/Moved')).status).to.equal(403);
+  });
+
+  it('apply the variables and header removals of a redirecting snippet beside a login', async () => {
+    for (const path of ['/reports', '/Reports'])
+      expect((await site.sendRequest(`${path}?role=staff`)).status, path).to.equal(403);
+    await site.sendRequest('/Reports?role=guest', { headers: { 'x-role': 'forged' } });
+    expect(site.service.requests.at(-1)).to.include({ url: '/Reports?role=guest' });
+    expect(site.service.requests.at(-1)?.headers).not.to.have.property('x-role');
   });
 
   it('let a longer regular expression replace a protected path, as in nginx', async () => {

@@ -7,7 +7,7 @@ import {
   type Statement,
   type Template,
 } from '../../../shared/ir/snippet.js';
-import { absoluteUrl, isRedirect, type Reply } from './send-reply.js';
+import { isRedirect, type Reply } from './send-reply.js';
 import type { SnippetState } from './snippet-state.js';
 import { encodeArgument, encodePath } from './uri-text.js';
 import { rewriteTarget } from '../../../shared/formats/http/rewrite-target.js';
@@ -77,7 +77,7 @@ export class StatementRunner {
 
   #return({ status, text: template }: Extract<Statement, { type: 'return' }>): boolean {
     const text = template && this.#state.expand(template);
-    if (isRedirect(status) && this.#leadsToFixedOwnPath(template ?? [], text ?? '')) return true;
+    if (isRedirect(status) && this.#skipsRedirect(template ?? [], text ?? '', ORIGIN_OR_QUERY)) return true;
     this.reply = { status, text };
     return false;
   }
@@ -105,7 +105,9 @@ export class StatementRunner {
     );
     if (redirects) {
       const text = query === '' ? path : `${path}?${query}`;
-      if (this.#rewritesToOwnUrl(text) || this.#leadsToFixedOwnPath(statement.path, text)) return true;
+      // After an `if`, a redirect to the client's own path may be how the snippet refuses that client.
+      if (this.#skipsRedirect(statement.path, text, this.#hasTestedCondition ? ORIGIN_OR_QUERY : PART_OF_URL))
+        return true;
       this.reply = { status: flag === 'permanent' ? 301 : 302, text };
       return false;
     }
@@ -118,28 +120,20 @@ export class StatementRunner {
 
   /**
    * The snippet of a rule with a similar path skips a redirect to the request's own URL, which would loop. Its later checks
-   * still run. After an `if`, the redirect may be how the snippet refuses a client, so it is sent.
+   * still run.
+   *
+   * @param variables those that the target may have. With any other, a client could provoke that URL to skip a refusal.
    */
-  #rewritesToOwnUrl(target: string): boolean {
+  #skipsRedirect(template: Template, target: string, variables: RegExp): boolean {
     const { isBorrowed, client, originalPath } = this.#state.exchange;
-    if (isBorrowed !== true || this.#hasTestedCondition) return false;
-    return absoluteUrl(target, this.#state) === `${client.scheme}://${client.authority}${originalPath}`;
-  }
-
-  /** Such a snippet also skips it wherever it stands, if no client can choose its path. */
-  #leadsToFixedOwnPath(template: Template, target: string): boolean {
-    const state = this.#state;
-    const { isBorrowed, originalPath } = state.exchange;
-    if (isBorrowed !== true || !hasFixedPath(template)) return false;
-    return absoluteUrl(target, state) === absoluteUrl(originalPath, state);
+    if (isBorrowed !== true) return false;
+    if (!template.every((part) => typeof part === 'string' || variables.test(part.variable))) return false;
+    return [originalPath, `${client.scheme}://${client.authority}${originalPath}`].includes(target);
   }
 }
 
-const ORIGIN_AND_QUERY = ['scheme', 'host', 'is_args', 'args', 'query_string'];
-
-function hasFixedPath(template: Template): boolean {
-  return template.every((part) => typeof part === 'string' || ORIGIN_AND_QUERY.includes(part.variable));
-}
+const ORIGIN_OR_QUERY = /^(?:scheme|(?:http_)?host|is_args|args|query_string)$/;
+const PART_OF_URL = new RegExp(`${ORIGIN_OR_QUERY.source}|^(?:\\d|(?:request_)?uri)$`);
 
 /** `rewrite PATH $uri break` stands for a path that equals its `rewrite-target`, which ingress-nginx does not rewrite. */
 function onlyStops({ path }: RewriteStatement): boolean {
