@@ -10,6 +10,7 @@ import {
   isTricksterFilter,
   restricts,
   type RuleControl,
+  type RuleStep,
 } from './request-order.js';
 
 /**
@@ -52,14 +53,19 @@ export const withoutLimits = perObject((rule: HttpRule): HttpRule =>
 );
 
 /**
- * A rule as it applies in another case, or with a final slash. In ingress-nginx's classes, a redirect covers one spelling.
- * Beside a login its snippet stays, because the login may depend on that snippet's variables and headers.
+ * A rule as it applies in another case, or with a final slash. In ingress-nginx's classes, a redirect covers one spelling,
+ * so a snippet that only redirects runs only beside a login, which may depend on its variables and headers.
  */
-export const forOtherSpellings = perObject((rule: HttpRule): HttpRule =>
-  rule.matchesDecodedPath === true && rule.steps?.some(authenticates) !== true
-    ? without(rule, (step) => step.onlyRedirects === true)
-    : rule,
-);
+export const forOtherSpellings = perObject((rule: HttpRule): HttpRule => {
+  const { steps = [], matchesDecodedPath } = rule;
+  const onlyRedirects = (step: RuleStep): boolean => isControl(step) && step.onlyRedirects === true;
+  if (matchesDecodedPath !== true || !steps.some(onlyRedirects)) return rule;
+  if (!steps.some(authenticates)) return without(rule, onlyRedirects);
+  return {
+    ...rule,
+    steps: steps.map((step) => (onlyRedirects(step) ? { ...step, ignoresRedirects: true } : step)),
+  };
+});
 
 /** The keys of the snippets that redirect every request. */
 export function redirectingSnippetsOf({ steps = [] }: HttpRule): readonly string[] {

@@ -67,6 +67,8 @@ export interface RuleControl {
   readonly alwaysRedirects?: boolean;
   /** It redirects some requests, and has no access restriction. */
   readonly onlyRedirects?: boolean;
+  /** Such a snippet runs for another spelling of its path, where its redirects do not apply. */
+  readonly ignoresRedirects?: boolean;
   /** An ExtensionRef names it among the rule's filters. */
   readonly isListed?: boolean;
   /** The rule lists this filter of a policy too, in front of an ExternalAuth. It runs only for the policy. */

@@ -81,7 +81,7 @@ describeOverProtocols('basic authentication and satisfy annotations of ingress-n
     JSON.stringify({
       'auth-url': 'http://roles.shop.svc.cluster.local/$role',
       'configuration-snippet':
-        'set $role $arg_role; more_clear_input_headers X-Role; rewrite ^/reports/old /reports redirect;',
+        'set $role $arg_role; more_clear_input_headers X-Role; rewrite (?i)/old$ /reports redirect;',
     }),
     { host: 'site.test', paths: { '/reports': 'Prefix' } },
   );
@@ -103,6 +103,9 @@ describeOverProtocols('basic authentication and satisfy annotations of ingress-n
   it('apply the variables and header removals of a redirecting snippet beside a login', async () => {
     for (const path of ['/reports', '/Reports'])
       expect((await site.sendRequest(`${path}?role=staff`)).status, path).to.equal(403);
+    expect((await site.sendRequest('/Reports/old?role=guest')).status).to.equal(200);
+    for (const path of ['/REPORTS/..;/reports/old', '/reports/..;/REPORTS/..;/reports/old', '/%72eports/old'])
+      expect((await site.sendRequest(`${path}?role=guest`)).status, path).to.equal(302);
     await site.sendRequest('/Reports?role=guest', { headers: { 'x-role': 'forged' } });
     expect(site.service.requests.at(-1)).to.include({ url: '/Reports?role=guest' });
     expect(site.service.requests.at(-1)?.headers).not.to.have.property('x-role');

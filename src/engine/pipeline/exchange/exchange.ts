@@ -163,6 +163,8 @@ export interface FilterExchange extends StepExchange {
 export interface SnippetExchange extends AuthExchange {
   /** The step belongs to another rule with a similar path. Its edits do not apply, so it must not reroute the request. */
   readonly isBorrowed?: boolean;
+  /** See `RuleControl.ignoresRedirects`. */
+  readonly ignoresRedirects?: boolean;
   readonly cacheResult: string;
   /**
    * Lets a response step filter the response body, before compression. The gateway's own responses are not

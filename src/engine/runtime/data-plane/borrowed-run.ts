@@ -120,6 +120,14 @@ export class BorrowedRun {
     return outcome;
   }
 
+  /** Runs a snippet for the variables and header changes on which the other guards of its rule may depend. */
+  runWithoutRedirects(step: RequestStep): StepOutcome {
+    Object.assign(this.#overrides, { ignoresRedirects: true });
+    const outcome = this.runScript(step);
+    Object.assign(this.#overrides, { ignoresRedirects: false });
+    return outcome;
+  }
+
   #hold(step: RequestStep, backends: RuleEntry['backends'], request: RequestHead) {
     const held: Response[] = (this.#held = []);
     try {

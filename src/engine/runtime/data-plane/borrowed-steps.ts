@@ -115,6 +115,7 @@ function borrowedSlot(slot: ControlSlot, { step, backends, matches }: BorrowedCo
   const withSlash = matches.flatMap(({ path }) => (path.type === 'exact' ? `${path.value}/` : []));
   const run: RequestStep['run'] = (exchange) => {
     const borrowed = BorrowedRun.of(exchange);
+    if (step.ignoresRedirects === true) return borrowed.runWithoutRedirects(slot);
     if (isTricksterFilter(step) && withSlash.includes(partsOf(exchange.originalPath)[0]))
       return borrowed.runWithAddedSlash(slot, backends);
     return isScript(step) ? borrowed.runScript(slot, backends) : borrowed.run(slot);

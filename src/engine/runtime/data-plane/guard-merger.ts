@@ -78,9 +78,12 @@ function compileMerged(
     source,
     rule: { backends },
   } of others)
-    for (const step of controlsOf(stepsOf(source.rule)))
-      if (rule.accessControls?.includes(step.key) !== true)
+    for (const step of controlsOf(stepsOf(source.rule))) {
+      // A request can match one rule in two spellings. Its redirects then apply if they do for either.
+      const isWeaker = step.ignoresRedirects === true && borrowed.has(step.key);
+      if (!isWeaker && rule.accessControls?.includes(step.key) !== true)
         borrowed.set(step.key, { step, backends, matches: source.rule.matches });
+    }
   const steps = compileSteps(
     { ...merged, filters: [...rule.filters, ...filters] },
     withBorrowedControls(slots, borrowed),

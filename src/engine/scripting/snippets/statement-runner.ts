@@ -7,7 +7,7 @@ import {
   type Statement,
   type Template,
 } from '../../../shared/ir/snippet.js';
-import { isRedirect, type Reply } from './send-reply.js';
+import { absoluteUrl, isRedirect, type Reply } from './send-reply.js';
 import type { SnippetState } from './snippet-state.js';
 import { encodeArgument, encodePath } from './uri-text.js';
 import { rewriteTarget } from '../../../shared/formats/http/rewrite-target.js';
@@ -77,7 +77,7 @@ export class StatementRunner {
 
   #return({ status, text: template }: Extract<Statement, { type: 'return' }>): boolean {
     const text = template && this.#state.expand(template);
-    if (isRedirect(status) && this.#skipsRedirect(template ?? [], text ?? '', ORIGIN_OR_QUERY)) return true;
+    if (isRedirect(status) && this.#skipsRedirect(template ?? [], text ?? '', false)) return true;
     this.reply = { status, text };
     return false;
   }
@@ -105,9 +105,7 @@ export class StatementRunner {
     );
     if (redirects) {
       const text = query === '' ? path : `${path}?${query}`;
-      // After an `if`, a redirect to the client's own path may be how the snippet refuses that client.
-      if (this.#skipsRedirect(statement.path, text, this.#hasTestedCondition ? ORIGIN_OR_QUERY : PART_OF_URL))
-        return true;
+      if (this.#skipsRedirect(statement.path, text, !this.#hasTestedCondition)) return true;
       this.reply = { status: flag === 'permanent' ? 301 : 302, text };
       return false;
     }
@@ -120,20 +118,26 @@ export class StatementRunner {
 
   /**
    * The snippet of a rule with a similar path skips a redirect to the request's own URL, which would loop. Its later checks
-   * still run.
+   * still run. A redirect may be how the snippet refuses a client, so it is sent if a client could provoke that URL.
    *
-   * @param variables those that the target may have. With any other, a client could provoke that URL to skip a refusal.
+   * @param isPlainRewrite a `rewrite` that no `if` precedes refuses nobody, so it may build its target from the path.
    */
-  #skipsRedirect(template: Template, target: string, variables: RegExp): boolean {
-    const { isBorrowed, client, originalPath } = this.#state.exchange;
+  #skipsRedirect(template: Template, target: string, isPlainRewrite: boolean): boolean {
+    const state = this.#state;
+    const { isBorrowed, ignoresRedirects, client, originalPath } = state.exchange;
     if (isBorrowed !== true) return false;
-    if (!template.every((part) => typeof part === 'string' || variables.test(part.variable))) return false;
-    return [originalPath, `${client.scheme}://${client.authority}${originalPath}`].includes(target);
+    if (ignoresRedirects === true) return true;
+    const variables = template.flatMap((part) => (typeof part === 'string' ? [] : part.variable));
+    const url = absoluteUrl(target, state);
+    const isOwn = url === `${client.scheme}://${client.authority}${originalPath}`;
+    if (variables.every((name) => ORIGIN_OR_QUERY.test(name)))
+      return isOwn || url === absoluteUrl(originalPath, state);
+    return isOwn && isPlainRewrite && !variables.some((name) => CLIENT_TEXT.test(name));
   }
 }
 
 const ORIGIN_OR_QUERY = /^(?:scheme|(?:http_)?host|is_args|args|query_string)$/;
-const PART_OF_URL = new RegExp(`${ORIGIN_OR_QUERY.source}|^(?:\\d|(?:request_)?uri)$`);
+const CLIENT_TEXT = /^(?:arg_|cookie_|http_(?!host$))/;
 
 /** `rewrite PATH $uri break` stands for a path that equals its `rewrite-target`, which ingress-nginx does not rewrite. */
 function onlyStops({ path }: RewriteStatement): boolean {
