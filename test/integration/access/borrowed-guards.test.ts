@@ -199,18 +199,20 @@ describe('the guards of a rule with a similar path', function () {
   );
   const ifGet = (statements: string) => `if ($request_method = GET) { ${statements} }`;
   const LOGIN = 'if ($cookie_session = "") { return 302 /login; }';
-  const CONDITIONAL = {
+  const TO_SLASH = {
     fixed: ifGet('return 301 /docs/$is_args$args;'),
     absolute: ifGet('return 302 $scheme://$http_host/docs/$is_args$args;'),
+    named: 'rewrite ^(?<page>/docs)/?$ $page/ permanent;',
     rewritten: ifGet('rewrite ^ /docs/ permanent;'),
   };
-  Object.entries(CONDITIONAL).forEach(([name, text]) => {
+  Object.entries(TO_SLASH).forEach(([name, text]) => {
     site(name, EXACT, snippet(`${text} more_clear_input_headers X-Key;`));
   });
   site('thendeny', EXACT, snippet(`${ifGet('add_header X-A a; return 301 /docs/;')} deny all;`));
-  site('thenlogin', EXACT, snippet(`${CONDITIONAL.fixed} ${LOGIN}`));
+  site('thenlogin', EXACT, snippet(`${TO_SLASH.fixed} ${LOGIN}`));
   site('always', {}, snippet('return 302 /$cookie_lang;'));
   site('alwaysrewrite', {}, snippet('rewrite ^ /$cookie_lang redirect;'));
+  site('copied', {}, snippet('set $lang $cookie_lang; rewrite ^ /$lang redirect;'));
   site('chosen', {}, snippet('if ($cookie_session = "") { return 302 /$cookie_lang; }'));
   site(
     'renewed',
@@ -364,7 +366,7 @@ describe('the guards of a rule with a similar path', function () {
       expect(await statusesOf(name, [path], { 'x-again': '1' })).to.deep.equal([status]);
     });
 
-  for (const name of [...Object.keys(CONDITIONAL), 'deleting'])
+  for (const name of [...Object.keys(TO_SLASH), 'deleting'])
     it(`${name}: skip a redirect to the final slash, and still remove the client's header`, async () => {
       expect((await send(name, '/docs')).headers.location).to.match(/\/docs\/$/);
       for (const path of ['/docs/', '/docs/?p=2'])
@@ -379,7 +381,7 @@ describe('the guards of a rule with a similar path', function () {
 
   it('send a redirect whose path the client has chosen', async () => {
     expect(await statusesOf('chosen', ['/API/x'], { cookie: 'lang=API/x' })).to.deep.equal([302]);
-    for (const name of ['always', 'alwaysrewrite'])
+    for (const name of ['always', 'alwaysrewrite', 'copied'])
       expect(await statusesOf(name, ['/api%2Fx'], { cookie: 'lang=api%2Fx' })).to.deep.equal([302]);
   });
 

@@ -77,7 +77,7 @@ export class StatementRunner {
 
   #return({ status, text: template }: Extract<Statement, { type: 'return' }>): boolean {
     const text = template && this.#state.expand(template);
-    if (isRedirect(status) && this.#skipsRedirect(template ?? [], text ?? '', false)) return true;
+    if (isRedirect(status) && this.#skipsRedirect(template ?? [], text ?? '')) return true;
     this.reply = { status, text };
     return false;
   }
@@ -105,7 +105,8 @@ export class StatementRunner {
     );
     if (redirects) {
       const text = query === '' ? path : `${path}?${query}`;
-      if (this.#skipsRedirect(statement.path, text, !this.#hasTestedCondition)) return true;
+      const template = [...statement.path, ...(statement.query ?? [])];
+      if (this.#skipsRedirect(template, text, this.#hasTestedCondition ? undefined : statement)) return true;
       this.reply = { status: flag === 'permanent' ? 301 : 302, text };
       return false;
     }
@@ -120,9 +121,9 @@ export class StatementRunner {
    * The snippet of a rule with a similar path skips a redirect to the request's own URL, which would loop. Its later checks
    * still run. A redirect may be how the snippet refuses a client, so it is sent if a client could provoke that URL.
    *
-   * @param isPlainRewrite a `rewrite` that no `if` precedes refuses nobody, so it may build its target from the path.
+   * @param plain a `rewrite` that no `if` precedes refuses nobody, so it may build its target from the path.
    */
-  #skipsRedirect(template: Template, target: string, isPlainRewrite: boolean): boolean {
+  #skipsRedirect(template: Template, target: string, plain?: RewriteStatement): boolean {
     const state = this.#state;
     const { isBorrowed, ignoresRedirects, client, originalPath } = state.exchange;
     if (isBorrowed !== true) return false;
@@ -132,12 +133,15 @@ export class StatementRunner {
     const isOwn = url === `${client.scheme}://${client.authority}${originalPath}`;
     if (variables.every((name) => ORIGIN_OR_QUERY.test(name)))
       return isOwn || url === absoluteUrl(originalPath, state);
-    return isOwn && isPlainRewrite && !variables.some((name) => CLIENT_TEXT.test(name));
+    if (!plain) return false;
+    const isOfUrl = (name: string): boolean =>
+      ORIGIN_OR_QUERY.test(name) || PATH_OR_SERVER.test(name) || plain.pattern.includes(`<${name}>`);
+    return (isOwn || target === originalPath) && variables.every(isOfUrl);
   }
 }
 
 const ORIGIN_OR_QUERY = /^(?:scheme|(?:http_)?host|is_args|args|query_string)$/;
-const CLIENT_TEXT = /^(?:arg_|cookie_|http_(?!host$))/;
+const PATH_OR_SERVER = /^(?:\d|(?:request_)?uri|server_(?:name|port))$/;
 
 /** `rewrite PATH $uri break` stands for a path that equals its `rewrite-target`, which ingress-nginx does not rewrite. */
 function onlyStops({ path }: RewriteStatement): boolean {
