@@ -19,63 +19,75 @@ export function withAuthServices<T extends ServedIngress>(
   teams: HostTeams,
 ): readonly T[] {
   if (!members.some(({ features }) => features.authPath !== undefined)) return members;
+  const pathsByHost = Map.groupBy(members.flatMap(servicePathsOf), ({ host }) => host);
   return members.map((member) => {
     const { authPath } = member.features;
     if (authPath === undefined) return member;
-    return {
-      ...member,
-      features: guarded(member, findService(member, authPath, members, teams), { authPath, services }),
-    };
+    const found = findService(member, authPath, pathsByHost.get(member.hosts[0]?.host) ?? [], teams);
+    return { ...member, features: guarded(member, found, { authPath, services }) };
   });
 }
 
-interface Found {
+/** A path of an Ingress whose backend is a Service. */
+interface ServicePath {
+  readonly host: string | undefined;
+  readonly path: string;
   readonly namespace: string;
   readonly service: NonNullable<IngressBackend['service']>;
+  /** The path of its own `auth-url`. */
+  readonly authPath: string | undefined;
 }
 
-/** The Service with the longest matching path that is served on the first host of the Ingress. */
+type Found = ServicePath | { readonly whyNot: string };
+
+function servicePathsOf({ ingress, hosts, features: { authPath } }: ServedIngress): readonly ServicePath[] {
+  const { namespace } = ingress.metadata;
+  return hosts.flatMap(({ host, paths }) =>
+    paths.flatMap(({ path, backend: { service } }) =>
+      service ? { host, path, namespace, service, authPath } : [],
+    ),
+  );
+}
+
+/**
+ * The longest matching path that is served. The application does not stand in for a longer path that is refused: if it
+ * responds to every path, it would authorize every request.
+ *
+ * @param paths those of the first host of the Ingress
+ */
 function findService(
   member: ServedIngress,
   authPath: string,
-  members: readonly ServedIngress[],
+  paths: readonly ServicePath[],
   teams: HostTeams,
-): Found | undefined {
-  const [first] = member.hosts;
+): Found {
   const requested = (authPath.split('?', 1)[0] ?? '').concat('/');
-  const candidates = members.flatMap(({ ingress, hosts, features }) =>
-    hosts
-      .filter(({ host }) => host === first?.host)
-      .flatMap(({ paths }) => paths)
-      .filter(({ path }) => requested.startsWith(path.endsWith('/') ? path : `${path}/`))
-      .flatMap(({ path, backend: { service } }) =>
-        service ? [{ path, service, namespace: ingress.metadata.namespace, features }] : [],
-      ),
+  const matching = paths
+    .filter(({ path }) => requested.startsWith(path.endsWith('/') ? path : `${path}/`))
+    .sort((a, b) => b.path.length - a.path.length);
+  const served = matching.find(({ namespace, host = '' }) =>
+    teams.sharesPath(teamOf(member), namespace, host, requested),
   );
-  candidates.sort((a, b) => b.path.length - a.path.length);
-  const served = candidates.find(({ namespace }) =>
-    teams.sharesPath(teamOf(member), namespace, first?.host ?? '', requested),
-  );
-  if (!served) return undefined;
-  // The application must not stand in for a longer path that is refused. If it responds to every path, it would
-  // authorize every request.
-  const isApplication = served.path.length <= 1 || served.features.authPath === authPath;
-  return isApplication && candidates.some(({ path }) => path.length > served.path.length)
-    ? undefined
+  if (!served) return { whyNot: 'which no Ingress serves: add an Ingress for that path' };
+  const isApplication = served.path.length <= 1 || served.authPath === authPath;
+  return isApplication && matching.some(({ path }) => path.length > served.path.length)
+    ? { whyNot: 'for which the Ingress of another namespace is refused: use the URL of the Service instead' }
     : served;
 }
 
 function guarded(
   { ingress, features }: ServedIngress,
-  found: Found | undefined,
+  found: Found,
   { authPath, services }: { readonly authPath: string; readonly services: Services },
 ): IngressFeatures {
   const authentication = features.traffic?.authentication;
   // The Ingress already fails closed.
   if (!authentication) return features;
-  const port = found && portOf(found, services);
-  if (!found || port === undefined) return closed(features, authPath);
+  const refersTo = `refers to ${authPath} on the same host`;
+  if ('whyNot' in found) return closed(features, `${refersTo}, ${found.whyNot}`);
   const { namespace, service } = found;
+  const port = portOf(found, services);
+  if (port === undefined) return closed(features, `${refersTo}, whose Service port does not exist`);
   const address =
     namespace === ingress.metadata.namespace
       ? { backendRef: { group: '', kind: 'Service', name: service.name, port }, path: authPath }
@@ -84,16 +96,16 @@ function guarded(
   return { ...features, traffic: { ...features.traffic, authentication: requested } };
 }
 
-function portOf({ namespace, service }: Found, services: Services): number | undefined {
+function portOf({ namespace, service }: ServicePath, services: Services): number | undefined {
   const { name, port } = service;
   return servicePortOf(port, services.get(`${namespace}/${name}`))?.port ?? port.number;
 }
 
-function closed(features: IngressFeatures, authPath: string): IngressFeatures {
+function closed(features: IngressFeatures, message: string): IngressFeatures {
   const problem = {
     annotation: 'nginx.ingress.kubernetes.io/auth-url',
     type: 'invalid',
-    message: `refers to ${authPath} on the same host, which no Ingress serves: add an Ingress for that path`,
+    message,
     isGuard: true,
   } as const;
   return closedWhereUnguarded({ ...features, problems: [...(features.problems ?? []), problem] });

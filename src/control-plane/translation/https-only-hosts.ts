@@ -1,20 +1,22 @@
 /**
- * A route on port 80 with a wildcard or without hostnames also gets the requests for hosts that are served only over
- * HTTPS. Its namespace could respond to their ACME challenges and so obtain their certificates. Such hosts get a virtual
- * host of their own on port 80, without that route.
+ * On port 80, a wildcard or a route without hostnames also covers the hosts that are served only over HTTPS. Another
+ * team's route could respond to their ACME challenges and so obtain their certificates, and its listener would hide their
+ * redirect. Such a host gets a virtual host of its own on port 80, with the routes that it has without that team.
  */
 
 import { listDifference } from '../../shared/util/collections/differences.js';
 import type { List } from '../../shared/util/collections/list.js';
+import { perObject } from '../../shared/util/lazy.js';
 import { SOLVER_NAMESPACES } from '../apis/ingress/implied-names.js';
 import {
   HTTP_PORT,
   HTTPS_PORT,
+  isTeamHttpListener,
   mayRespondToChallenges,
   servesChallenges,
   trustedByHttps,
 } from '../graph/conflicts/challenge-routes.js';
-import type { HostRecord } from '../graph/conflicts/host-record.js';
+import type { HostRecord, HostUse } from '../graph/conflicts/host-record.js';
 import { compareAge } from '../graph/conflicts/precedence.js';
 import type { Graph } from '../graph/graph.js';
 import { sameItems } from '../graph/memory/memo.js';
@@ -34,10 +36,13 @@ interface Use {
   readonly hostname: string;
 }
 
-/** A route on port 80 that must not get a host. */
-interface Intrusion {
-  readonly intruder: Use;
+/** A host that another team must not get on port 80. */
+interface ProtectedHost {
   readonly owner: Use;
+  /** The routes that do not get the host. */
+  readonly intruders: readonly Use[];
+  /** The routes that serve it instead. */
+  readonly kept: readonly Use[];
 }
 
 interface Protected {
@@ -49,7 +54,7 @@ const NO_EVENTS: readonly PlannedEvent[] = [];
 
 export class HttpsOnlyHosts {
   #routes: List<ResolvedRoute> = [];
-  /** The routes that can take such requests. While there is none, a pass costs nothing. */
+  /** The routes that can take such requests. Without them and without wildcard listeners, a pass costs nothing. */
   readonly #broad = new Set<ResolvedRoute>();
   /** Most passes change only endpoints, and reuse this. */
   #last: { readonly inputs: readonly unknown[]; readonly result: Protected } | undefined;
@@ -60,7 +65,7 @@ export class HttpsOnlyHosts {
     this.#routes = graph.routes;
     for (const route of removed) this.#broad.delete(route);
     for (const route of added) if (isBroad(route)) this.#broad.add(route);
-    if (this.#broad.size === 0) {
+    if (this.#broad.size === 0 && setsWithWildcard(graph.listenerSets).length === 0) {
       this.#last = undefined;
       return { attached, events: NO_EVENTS };
     }
@@ -68,21 +73,21 @@ export class HttpsOnlyHosts {
     const listeners = isolatingListeners(graph);
     const inputs = [attached, graph.hosts.record, ...listeners];
     if (this.#last && sameItems(this.#last.inputs, inputs)) return this.#last.result;
-    const intrusions = findIntrusions(listeners, attached, graph.hosts.record);
+    const hosts = findProtectedHosts(listeners, attached, graph.hosts.record);
     const result =
-      intrusions.length === 0
+      hosts.length === 0
         ? { attached, events: NO_EVENTS }
-        : { attached: withExclusiveHosts(attached, intrusions), events: intrusions.map(lostHost) };
+        : { attached: withExclusiveHosts(attached, hosts), events: hosts.flatMap(lostHostEvents) };
     this.#last = { inputs, result };
     return result;
   }
 }
 
-function findIntrusions(
+function findProtectedHosts(
   listeners: readonly ListenerNode[],
   attached: Attached,
   record: HostRecord,
-): readonly Intrusion[] {
+): readonly ProtectedHost[] {
   const plain = usesByHostname(
     listeners.filter(({ port, protocol }) => port === HTTP_PORT && protocol === 'http'),
     attached,
@@ -91,17 +96,25 @@ function findIntrusions(
     listeners.filter(({ port }) => port === HTTPS_PORT),
     attached,
   );
+  const wildcards = Map.groupBy(listeners.filter(isTeamWildcard), ({ hostname }) => hostname);
   return [...secure].flatMap(([hostname, uses]) => {
     if (plain.has(hostname) || hostname === '') return [];
     // The wildcards of ingress-nginx classes own nothing.
     const owners = uses.filter(({ route }) => route.wildcardKind === undefined || !hostname.startsWith('*'));
     const [owner] = owners;
-    const [closest = []] = hostnameChain(hostname).flatMap((name) =>
-      plain.has(name) ? [plain.get(name)] : [],
-    );
-    return owner
-      ? closest.filter((use) => intrudes(use, owners, record)).map((intruder) => ({ intruder, owner }))
-      : [];
+    if (!owner) return [];
+    const chain = hostnameChain(hostname);
+    const hiding = chain
+      .flatMap((name) => wildcards.get(name) ?? [])
+      .filter((one) => hides(one, owners, record));
+    const intruders: Use[] = [];
+    for (const name of chain) {
+      const covering = plain.get(name) ?? [];
+      intruders.push(...covering.filter((use) => intrudes(use, owners, record)));
+      const kept = covering.filter((use) => !intruders.includes(use) && !hiding.includes(use.listener));
+      if (kept.length > 0) return intruders.length + hiding.length > 0 ? { owner, intruders, kept } : [];
+    }
+    return intruders.length > 0 ? { owner, intruders, kept: [] } : [];
   });
 }
 
@@ -118,16 +131,32 @@ function usesByHostname(
   return Map.groupBy(uses, ({ hostname }) => hostname);
 }
 
-function withExclusiveHosts(attached: Attached, intrusions: readonly Intrusion[]): Attached {
-  const result = new Map(attached);
-  for (const [key, ofListener] of Map.groupBy(intrusions, ({ intruder }) => intruder.listener.key)) {
-    const hosts = new Map<string, HostRouteList>(attached.get(key));
-    for (const { owner } of ofListener)
-      hosts.set(owner.hostname, Object.assign([...(hosts.get(owner.hostname) ?? [])], { isExclusive: true }));
-    result.set(key, hosts);
-  }
-  return result;
+function withExclusiveHosts(attached: Attached, hosts: readonly ProtectedHost[]): Attached {
+  const changed = new Map<string, Map<string, HostRouteList>>();
+  for (const { owner, intruders, kept } of hosts)
+    for (const { key } of new Set(
+      [...intruders, ...kept].map(({ listener }) => listener).filter(hasNoGrants),
+    )) {
+      const lists = changed.getOrInsertComputed(key, () => new Map(attached.get(key)));
+      const solvers = lists.get(owner.hostname) ?? [];
+      const routes = kept.flatMap(({ listener, route }) => (listener.key === key ? route : []));
+      lists.set(owner.hostname, Object.assign([...solvers, ...routes], { isExclusive: true }));
+    }
+  return new Map([...attached, ...changed]);
 }
+
+/** At the other listeners, `GrantedHosts` decides which routes get a host. */
+function hasNoGrants(listener: ListenerNode): boolean {
+  return !isBlocking(listener);
+}
+
+function isTeamWildcard(listener: ListenerNode): boolean {
+  return isTeamHttpListener(listener) && listener.hostname.startsWith('*');
+}
+
+const setsWithWildcard = perObject((listenerSets: Graph['listenerSets']): Graph['listenerSets'] =>
+  listenerSets.filter(({ listeners }) => listeners.some(({ node }) => isTeamWildcard(node))),
+);
 
 function isBroad({ route, parents }: ResolvedRoute): boolean {
   const isCatchAll = parents.some(({ attached }) =>
@@ -154,35 +183,49 @@ function isolatingListeners({ gateways, listenerSets }: Graph): readonly Listene
 }
 
 function intrudes(use: Use, owners: readonly Use[], record: HostRecord): boolean {
-  const { route, hostname } = use;
-  const rankOf = (one: Use): number =>
-    record.rankOf({
-      ...one.route,
-      role: 'route',
-      hostname: one.hostname,
-      port: one.listener.port,
-      address: '',
-    });
+  const { route, hostname, listener } = use;
   // An older wildcard owns the hosts below it. A route without hostnames owns nothing.
   const isOwner =
-    hostname !== '' &&
-    route.wildcardKind === undefined &&
-    owners.every((owner) => (rankOf(use) - rankOf(owner) || compareAge(route, owner.route)) < 0);
+    hostname !== '' && route.wildcardKind === undefined && precedes(claimOf(use), owners, record);
   return (
-    !isOwner &&
-    !isBlocking(use.listener) &&
-    mayRespondToChallenges(route) &&
-    !owners.some((owner) =>
-      trustedByHttps(owner.route, owner.listener, owner.hostname).includes(route.namespace),
-    )
+    !isOwner && !isBlocking(listener) && mayRespondToChallenges(route) && !trusts(owners, route.namespace)
   );
 }
 
-function lostHost({ intruder: { route }, owner }: Intrusion): PlannedEvent {
-  return warning(
-    route.ref,
-    'HostnameConflict',
-    `Hostname ${owner.hostname} belongs to routes in namespace ${owner.route.namespace}, which serve it over HTTPS, so HTTP requests for it get 404. To serve them here, add the annotation ${SOLVER_NAMESPACES}: ${route.namespace} to those routes`,
-    'SolverNotTrusted',
+function hides(
+  { key, owner, hostname, port }: ListenerNode,
+  owners: readonly Use[],
+  record: HostRecord,
+): boolean {
+  const claim: Claim = { ...owner, id: key, role: 'listener', hostname, port, address: '' };
+  return !precedes(claim, owners, record) && !trusts(owners, owner.namespace);
+}
+
+type Claim = HostUse & Pick<RouteNode, 'createdAt' | 'id'>;
+
+function claimOf({ route, hostname, listener: { port } }: Use): Claim {
+  return { ...route, role: 'route', hostname, port, address: '' };
+}
+
+function precedes(claim: Claim, owners: readonly Use[], record: HostRecord): boolean {
+  return owners
+    .map(claimOf)
+    .every((owner) => (record.rankOf(claim) - record.rankOf(owner) || compareAge(claim, owner)) < 0);
+}
+
+function trusts(owners: readonly Use[], namespace: string): boolean {
+  return owners.some(({ route, listener, hostname }) =>
+    trustedByHttps(route, listener, hostname).includes(namespace),
+  );
+}
+
+function lostHostEvents({ owner, intruders }: ProtectedHost): readonly PlannedEvent[] {
+  return intruders.map(({ route }) =>
+    warning(
+      route.ref,
+      'HostnameConflict',
+      `Hostname ${owner.hostname} belongs to routes in namespace ${owner.route.namespace}, which serve it over HTTPS, so this route does not get its HTTP requests. To serve them here, add the annotation ${SOLVER_NAMESPACES}: ${route.namespace} to those routes`,
+      'SolverNotTrusted',
+    ),
   );
 }

@@ -1,6 +1,6 @@
 import { parseNamespacedName } from '../../../shared/formats/object-keys.js';
 import { CHALLENGE_PREFIX, isImplied } from '../../apis/ingress/implied-names.js';
-import type { ListenerNode } from '../nodes/listener-node.js';
+import { isBlocking, type ListenerNode } from '../nodes/listener-node.js';
 import type { RouteNode } from '../nodes/route.js';
 
 /** The ports that certificate authorities connect to, and follow redirects to (RFC 8555 section 8.3). */
@@ -36,6 +36,12 @@ export function isChallengeSolver(route: RouteNode): boolean {
         backends.every((backend) => backend.filters.length === 0),
     )
   );
+}
+
+/** Whether a ListenerSet's listener could take challenges from the Gateway's own listener. With grants, those decide. */
+export function isTeamHttpListener(listener: ListenerNode): boolean {
+  const { owner, port, protocol } = listener;
+  return owner.kind === 'ListenerSet' && port === HTTP_PORT && protocol === 'http' && !isBlocking(listener);
 }
 
 /** Whether a route only sends clients to the same host over HTTPS. */

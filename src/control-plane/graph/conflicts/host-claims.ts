@@ -123,8 +123,11 @@ export class HostClaims<C extends HostClaim> {
     if (!host) return false;
     const { owner: before, claims } = host;
     if (claims.size === 0 && hosts.delete(hostname)) this.#tree.remove(hostname);
-    const above = ownersAbove(hostname, hosts);
     const overHttps = secure ? this.#grantedRoutes(hostname, secure) : [];
+    // A wildcard does not reserve a hostname that it would itself be refused.
+    const above = ownersAbove(hostname, hosts).filter(
+      ([, { first }]) => refusalByHttps(overHttps, undefined, first) === undefined,
+    );
     host.owner = undefined;
     for (const claim of claims.size > 1 ? [...claims].sort(byPrecedence) : claims) {
       const ofHttps = refusalByHttps(overHttps, host.owner, claim);

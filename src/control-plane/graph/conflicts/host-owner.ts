@@ -38,7 +38,10 @@ export interface HostClaim {
    * that its annotation allows to respond to ACME challenges.
    */
   readonly trusts?: readonly string[];
-  /** Set for a route on port 80 that could respond to an ACME challenge. It must be in `trusts` of the HTTPS routes. */
+  /**
+   * Set on port 80 for a route that could respond to an ACME challenge, and for a team's listener, which would hide the
+   * Gateway's redirect and solvers. Its namespace must be in `trusts` of the HTTPS routes.
+   */
   readonly needsTrust?: boolean;
   /** Its position in the record of hostnames, which takes precedence over its age. Absent: not recorded. */
   readonly rank?: number;
@@ -88,7 +91,8 @@ export function isSameOwner(a: Owner | undefined, b: Owner | undefined): boolean
 function isSameClaim(a: HostClaim | undefined, b: HostClaim | undefined): boolean {
   if (!a || !b) return a === b;
   const isSameTenant = a.gatewayNamespace === b.gatewayNamespace && a.routeNamespace === b.routeNamespace;
-  return isSameTenant && a.yields === b.yields && a.isGranted === b.isGranted && byPrecedence(a, b) === 0;
+  const isSameKind = a.yields === b.yields && a.isGranted === b.isGranted && a.needsTrust === b.needsTrust;
+  return isSameTenant && isSameKind && byPrecedence(a, b) === 0;
 }
 
 /** The refusal caused by the owner of the hostname itself. */
@@ -133,13 +137,16 @@ export function refusalByHttps(
   const [oldest] = secure;
   const plain = owner?.routes;
   if (claim.needsTrust !== true || !oldest || byPrecedence(oldest, plain ?? claim) > 0) return undefined;
+  // Below an HTTPS wildcard, a listener is free, and each of its routes is judged.
+  if (claim.routeNamespace === undefined && !coversHostname(claim.hostname, oldest.hostname))
+    return undefined;
   if (isTrustedBy(secure, plain, claim)) return undefined;
   const message = `belongs to routes in namespace ${oldest.routeNamespace ?? ''}, which serve it over HTTPS`;
   return { ...conflict(message), isFinal: true };
 }
 
 function isTrustedBy(secure: readonly HostClaim[], plain: HostClaim | undefined, claim: HostClaim): boolean {
-  const { hostname, routeNamespace = '', gatewayNamespace, delegatedBelow } = claim;
+  const { hostname, gatewayNamespace, routeNamespace = gatewayNamespace, delegatedBelow } = claim;
   const isTrusted = (namespace = ''): boolean => secure.some(({ trusts }) => trusts?.includes(namespace));
   // As on one port, a wildcard does not block a hostname that its Gateway leaves to other routes.
   const isDelegated =

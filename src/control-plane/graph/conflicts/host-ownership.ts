@@ -12,6 +12,7 @@ import { coveredBy, hostnameChain } from '../references/hostname.js';
 import {
   HTTP_PORT,
   HTTPS_PORT,
+  isTeamHttpListener,
   mayRespondToChallenges,
   redirectsToHttps,
   servesChallenges,
@@ -337,6 +338,7 @@ function claimOfListener({ listener, address, crossNamespacePaths }: SharedListe
     id: `${isOfIngresses ? INGRESS_RANK : '0'}/${namespace}/${name}/${listener.name}`,
     position: kind === 'Gateway' ? 0 : 1,
     listener: listener.key,
+    ...(isTeamHttpListener(listener) && !crossNamespacePaths && { needsTrust: true }),
     ...(ownsByGrant(listener) && GRANTED),
     ...(resistsGrants(listener) && { resistsGrants: true }),
   };

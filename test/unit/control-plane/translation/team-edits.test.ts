@@ -199,6 +199,74 @@ describe('the edits of a team, without grants', function () {
     ]);
   });
 
+  describe('beside a host that another team serves only over HTTPS', () => {
+    const challenge = '/.well-known/acme-challenge/token';
+    const http = { name: 'http', port: 80, protocol: 'HTTP' };
+    const all = { namespaces: { from: 'All' } };
+    const gateway = { name: 'gw', namespace: 'infra' };
+    const own = { kind: 'ListenerSet', name: 'web' };
+    const toHttps = { filters: [{ type: 'RequestRedirect', requestRedirect: { scheme: 'https' } }] };
+    const base = [
+      k8s.gatewayClass(),
+      k8s.gateway('infra/gw', [{ ...http, allowedRoutes: all }], { allowedListeners: all }),
+      k8s.httpRoute('infra/to-https', 'gw', [toHttps]),
+    ];
+    const listenerSet = (namespace: string, listener: object) =>
+      k8s.manifest('ListenerSet', `${namespace}/web`, { parentRef: gateway, listeners: [listener] });
+    const tls = { certificateRefs: [{ name: 'tls' }] };
+    const site = [
+      certificateOf('bee'),
+      listenerSet('bee', { name: 'https', port: 443, protocol: 'HTTPS', hostname: 'b.x.test', tls }),
+      k8s.httpRoute('bee/web', own, [{}]),
+    ];
+    const solverOf = (namespace: string) =>
+      k8s.httpRoute(
+        `${namespace}/solver`,
+        gateway,
+        [{ matches: [{ path: { type: 'Exact', value: challenge } }] }],
+        {
+          hostnames: ['b.x.test'],
+        },
+      );
+    const listenerFor = (hostname: string) => listenerSet('cat', { ...http, hostname });
+    const route = k8s.httpRoute('cat/web', own, [{}]);
+    const edits = {
+      'a listener for it': [listenerFor('b.x.test')],
+      'a listener for it with a route': [listenerFor('b.x.test'), route],
+      'a wildcard listener': [listenerFor('*.x.test')],
+      'a wildcard listener with a route': [listenerFor('*.x.test'), route],
+      'a wildcard route': [k8s.httpRoute('cat/web', gateway, [{}], { hostnames: ['*.x.test'] })],
+      'a route without hostnames': [k8s.httpRoute('cat/web', gateway, [{}])],
+    };
+
+    for (const [name, objects] of Object.entries(edits))
+      for (const issuer of ['infra', 'bee'])
+        it(`take neither its redirect nor a later solver of ${issuer} by ${name}`, () => {
+          const cluster = new Cluster();
+          cluster.apply([...base, ...site]);
+          for (const { request } of cluster.apply(objects))
+            expect(request(80, 'b.x.test').route).to.equal('HTTPRoute/infra/to-https');
+          for (const { request } of cluster.apply([solverOf(issuer)]))
+            expect(['/', challenge].map((path) => request(80, 'b.x.test', path).route)).to.deep.equal([
+              'HTTPRoute/infra/to-https',
+              `HTTPRoute/${issuer}/solver`,
+            ]);
+        });
+
+    it('get the other names below a wildcard listener', () => {
+      const cluster = new Cluster();
+      cluster.apply([...base, ...site]);
+      const last = cluster.apply(edits['a wildcard listener with a route']).at(-1);
+      expect(last?.request(80, 'c.x.test').route).to.equal('HTTPRoute/cat/web');
+    });
+
+    it('keep it at a wildcard listener that was there first', () => {
+      const cluster = new Cluster();
+      cluster.apply([...base, ...edits['a wildcard listener with a route']]);
+      expect(cluster.apply(site).at(-1)?.request(80, 'b.x.test').route).to.equal('HTTPRoute/cat/web');
+    });
+  });
+
   for (const [protectedPath, own, expected] of [
     ['/app', '/', []],
     ['/app', '/other', []],
@@ -225,7 +293,7 @@ describe('the edits of a team, without grants', function () {
       const controls = JSON.stringify([...(last?.translation.configuration.accessControls ?? [])]);
       expect([...new Set(controls.match(/web\.(app|sso)/g))]).to.deep.equal(expected);
       const problems = JSON.stringify(last?.translation.events);
-      expect(problems.includes('which no Ingress serves')).to.equal(expected.length === 0);
+      expect(problems.includes('refers to /oauth2/auth on the same host')).to.equal(expected.length === 0);
     });
 
   describe('with HTTPS listeners without a hostname on Gateways of their own', () => {

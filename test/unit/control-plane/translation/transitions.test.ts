@@ -436,7 +436,7 @@ kind: HTTPRoute
 metadata: {name: ${name}, namespace: ${namespace}, annotations: {trickstercache.org/acme-solver-namespaces: ${delegate}}}
 spec: {parentRefs: [{namespace: infra, name: edge, sectionName: ${section}}], hostnames: [${hostnames}], rules: [{${rule}}]}`);
           if (
-            [...steps.look().events].some(({ message }) => message.includes('HTTP requests for it get 404'))
+            [...steps.look().events].some(({ message }) => message.includes('does not get its HTTP requests'))
           )
             reserved++;
         }
