@@ -290,8 +290,10 @@ export class IngressExpander {
         ];
       }),
     );
+    const namesOfSecret = (key: string): readonly string[] =>
+      this.#options.certificateNames?.(key, tracked.secrets.get(key)) ?? [];
     return [...namespaces.values()].map(({ expander, members, team, environment, rules }) => {
-      const owners = hostOwnersOf(team, teams, (owner) => namespaces.get(owner)?.rules, tracked.secrets);
+      const owners = hostOwnersOf(team, teams, (owner) => namespaces.get(owner)?.rules, namesOfSecret);
       return expander.expand(members, rules, { ...environment, ...owners });
     });
   }

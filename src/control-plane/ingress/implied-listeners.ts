@@ -152,11 +152,16 @@ export function unlistedCertificates(
     const secrets = (served.ingress.spec.tls ?? []).flatMap(({ secretName }) => secretName ?? []);
     for (const host of secrets.length > 0 ? hostsWithout(listed, [served]) : []) {
       if (host === '' || found.has(host)) continue;
-      const secret = secrets.find((one) => namesOf(one).some((name) => name !== '' && covers(name, host)));
+      const secret = secrets.find((one) => isValidFor(host, namesOf(one)));
       if (secret !== undefined) found.set(host, [secret]);
     }
   }
   return found;
+}
+
+/** @param names the DNS names of a certificate */
+export function isValidFor(host: string, names: readonly string[]): boolean {
+  return names.some((name) => name !== '' && covers(name, host));
 }
 
 /** The hostnames of the listeners whose hosts verify client certificates. */

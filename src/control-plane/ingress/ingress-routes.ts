@@ -6,11 +6,11 @@ import { toBackendRef } from './backend-reference.js';
 import type { HostRules } from './host-rules.js';
 import type { HostTeams, Team } from './host-teams.js';
 import { type HostUses, pathContextOf } from './host-uses.js';
-import { hasCertificate, listenerNameOf, secretsOf } from './implied-listeners.js';
+import { hasCertificate, isValidFor, listenerNameOf, secretsOf } from './implied-listeners.js';
 import { impliedRoutes, type RouteParts } from './implied-route.js';
 import type { IngressHost } from './ingress-hosts.js';
 import { type ServedIngress, servesUnknownHosts } from './served-ingress.js';
-import type { Secrets, Services } from './tracked-objects.js';
+import type { Services } from './tracked-objects.js';
 import { defaultBackendRefs, getsUnmatched } from './unmatched-paths.js';
 
 /** By host: the other namespace whose listener serves it over TLS, if grants let several namespaces share the host. */
@@ -20,20 +20,20 @@ export interface HostOwners {
   readonly implicitTlsOwners: string;
 }
 
-/** Of equal owners, the first by name whose Secret exists provides the certificate. */
+/** Of equal owners, the first by name that has a certificate for the host provides it. */
 export function hostOwnersOf(
   team: Team,
   teams: HostTeams,
   rulesOf: (namespace: string) => HostRules | undefined,
-  secrets: Secrets,
+  namesOfSecret: (key: string) => readonly string[],
 ): Views<HostOwners> {
   const find = (host: string, table: 'certificates' | 'implicitTlsHosts'): string | undefined => {
-    const namesOf = (owner: string): readonly string[] =>
+    const secretsOfOwner = (owner: string): readonly string[] =>
       secretsOf(host, rulesOf(owner)?.[table] ?? new Map());
-    const owners = teams.ownersOf(team, host).filter((owner) => namesOf(owner).length > 0);
-    return (
-      owners.find((owner) => namesOf(owner).some((name) => secrets.has(`${owner}/${name}`))) ?? owners[0]
-    );
+    const hasValid = (owner: string): boolean =>
+      secretsOfOwner(owner).some((secret) => isValidFor(host, namesOfSecret(`${owner}/${secret}`)));
+    const owners = teams.ownersOf(team, host).filter((owner) => secretsOfOwner(owner).length > 0);
+    return (owners.length > 1 ? owners.find(hasValid) : undefined) ?? owners[0];
   };
   const unlessOwn = (owner: string | undefined): string | undefined =>
     owner === team.namespace ? undefined : owner;

@@ -221,23 +221,32 @@ describe('hostname grants', () => {
     }
   });
 
-  it("keeps an owner's certificate while the Secret of an equal owner is missing", () => {
-    const ingress = (team: string, secretName: string) =>
-      k8s.ingress(`${team}/web`, {
-        rules: [k8s.ingressRule('a.x.test', 'web', `/${team}`)],
-        tls: [{ secretName }],
-      });
-    const { request } = serve([
-      namespace('shop', 'a.x.test'),
-      namespace('blog', 'a.x.test'),
-      ingress('shop', 'tls'),
-      ingress('blog', 'absent'),
-    ]);
-    expect(['/shop', '/blog'].map((path) => request(443, 'a.x.test', path).certificates)).to.deep.equal([
-      'Secret/shop/tls',
-      'Secret/shop/tls',
-    ]);
-  });
+  for (const fault of ['missing', 'invalid', 'misissued'])
+    it(`keeps an owner's certificate while the Secret of an equal owner is ${fault}`, () => {
+      const ingress = (team: string, secretName: string) =>
+        k8s.ingress(`${team}/web`, {
+          rules: [k8s.ingressRule('a.x.test', 'web', `/${team}`)],
+          tls: [{ secretName }],
+        });
+      const { request } = serve([
+        namespace('shop', 'a.x.test'),
+        namespace('blog', 'a.x.test'),
+        ingress('shop', 'tls'),
+        ingress('blog', fault),
+        k8s.tlsSecret('blog/invalid', {
+          certificate: 'CERT names=a.x.test pair=a',
+          privateKey: 'KEY pair=b',
+        }),
+        k8s.tlsSecret('blog/misissued', {
+          certificate: 'CERT names=y.test pair=a',
+          privateKey: 'KEY pair=a',
+        }),
+      ]);
+      expect(['/shop', '/blog'].map((path) => request(443, 'a.x.test', path).certificates)).to.deep.equal([
+        'Secret/shop/tls',
+        'Secret/shop/tls',
+      ]);
+    });
 
   it("reports a route for a path that is not attached to the owner's listener", () => {
     const owner = [
