@@ -18,7 +18,7 @@ import { Kubectl, type KubectlFlags } from './plugin/kubectl.js';
 import type { PodFlags } from './plugin/pod-forwards.js';
 import { readTranslatable, translateLive } from './plugin/validate-live.js';
 import type { Translated } from './translate-command.js';
-import { unknownGrantsText } from './unknown-grants.js';
+import { namespacesWithUnknownGrants, unknownGrantsText } from './unknown-grants.js';
 import type { ValidateOptions } from './validate-command.js';
 
 type GrantsOptions = Pick<ValidateOptions, 'config' | 'standardInput'>;
@@ -29,11 +29,14 @@ const BY_AGE =
 export function grantsOfFiles(paths: readonly string[], flags: GrantsOptions): Translated {
   const input = assumeServed(readObjects(paths, flags.standardInput), loadOptions(flags.config).options);
   const cluster = withDefaultAge(addMissingCertificates(input.cluster), NEWEST);
-  const proposal = propose(cluster, input.options, createSnapshotTranslator({ assumesOwnServices: true }));
-  const unknown = [...proposal.annotations.keys()]
+  const translate = createSnapshotTranslator({ assumesOwnServices: true });
+  const proposal = propose(cluster, input.options, translate);
+  const refused = namespacesWithUnknownGrants(translate(input.options, cluster), cluster);
+  const unknown = [...new Set([...proposal.annotations.keys(), ...refused])]
     .filter((name) => isInvented(cluster.Namespace.get(name)))
     .map((name) => `note: ${unknownGrantsText(name)}`);
-  return report(proposal, cluster, [], [...unknown, BY_AGE]);
+  const complete = unknown.length === 0 ? completeNote(proposal) : [];
+  return report(proposal, cluster, [], [...complete, ...unknown, BY_AGE]);
 }
 
 export async function grantsOfCluster(
@@ -48,12 +51,10 @@ export async function grantsOfCluster(
   const target = Object.entries({ kubeconfig: flags.kubeconfig, context: flags.context }).flatMap(
     ([name, value]) => (value === undefined ? [] : `--${name}=${quoted(value)}`),
   );
-  return report(
-    proposal,
-    live.cluster,
-    target,
-    warnings.map((text) => `warning: ${text}`),
-  );
+  return report(proposal, live.cluster, target, [
+    ...completeNote(proposal),
+    ...warnings.map((text) => `warning: ${text}`),
+  ]);
 }
 
 function propose(
@@ -82,12 +83,15 @@ function report(
       const words = ['annotate', ...(isKnown ? ['--overwrite'] : []), 'namespace', name];
       return `${['kubectl', ...target, ...words, `${HOSTS_ANNOTATION}=${quoted(value)}`].join(' ')}\n`;
     });
-  const complete = commands.length === 0 ? ['note: no grant is missing'] : [];
   return {
     text: commands.join(''),
-    problems: [...differenceLines(proposal.differences), ...grantNotes(proposal), ...complete, ...remarks],
+    problems: [...differenceLines(proposal.differences), ...grantNotes(proposal), ...remarks],
     exitCode: proposal.differences.length > 0 ? EXIT.input : EXIT.fine,
   };
+}
+
+function completeNote({ annotations }: Proposal): readonly string[] {
+  return annotations.size === 0 ? ['note: no grant is missing'] : [];
 }
 
 /** Teams choose their paths, which may contain the shell's special characters. */

@@ -54,6 +54,13 @@ describe('the command grants', () => {
     expect([text, remarks.includes('no grant is missing')]).to.deep.equal(['', true]);
   });
 
+  it('does not call the grants complete if the files lack a Namespace', () => {
+    const { remarks } = grants(routeOf('ant/web', 'a.test', '/'), { hostname_grants: 'block' });
+    expect(remarks)
+      .to.contain('Namespace ant is not in these files')
+      .and.not.to.contain('no grant is missing');
+  });
+
   it('grants nothing to the redirect of the platform, or for a class that sets none', () => {
     const filters = [{ type: 'RequestRedirect', requestRedirect: { scheme: 'https' } }];
     const objects = [
