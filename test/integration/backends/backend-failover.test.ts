@@ -436,13 +436,26 @@ describe('failover between the backends of a rule', function () {
       }
     });
 
-    it('is sent no more often than its retries allow, over all backends', async () => {
-      const refs = [ref('a', 1), ref('b', 1), ref('c', 1), ref('s', 0), ref('t', 0)];
-      await deploy({ pods: PODS, refs });
-      for (const pod of Object.values(pods)) pod.behavior = 'drop';
-      expect(await served()).to.equal('503');
-      expect(Object.values(pods).flatMap(({ requests }) => requests)).to.have.length(3);
-    });
+    for (const [what, method, retry, attempts] of [
+      ['a write within one retry limit for all backends', 'PUT', undefined, 3],
+      ['a read once to each pod', 'GET', undefined, PODS.length],
+      ['a read once if it has no retries', 'GET', { attempts: 0 }, 1],
+    ] as const)
+      it(`is repeated no more than allowed: ${what}`, async () => {
+        const refs = [ref('a', 1), ref('b', 1), ref('c', 1), ref('s', 0), ref('t', 0)];
+        await deploy({ pods: PODS, refs, rule: { retry } });
+        for (const pod of Object.values(pods)) pod.behavior = 'drop';
+        expect(await served({ method })).to.equal('503');
+        expect(Object.values(pods).flatMap(({ requests }) => requests)).to.have.length(attempts);
+      });
+
+    for (const fault of ['refuses', 'drops'])
+      it(`gets its retries anew at a standby with a pod that ${fault}`, async () => {
+        await deploy({ pods: ['a1'], terminating: ['s1', 's2'], rule: { retry: { attempts: 1 } } });
+        pods.a1.behavior = pods.s1.behavior = 'drop';
+        if (fault === 'refuses') await pods.s1.kill();
+        expect(await count(4)).to.deep.equal({ s2: 4 });
+      });
 
     for (const [what, backends] of [
       ['by default', {}],
@@ -633,6 +646,18 @@ describe('failover between the backends of a rule', function () {
       await pods.s1.kill();
       expect(await count(3)).to.deep.equal({ a1: 3 });
     });
+
+    for (const [behavior, error, rule] of [
+      ['drop', '503', { retry: { attempts: 1 } }],
+      ['hang', '504', { timeouts: { backendRequest: '300ms' } }],
+      ['hang', '504', { timeouts: { request: '300ms' } }],
+    ] as const)
+      it(`serves the stale response or the standby's error if its pods ${behavior}: ${JSON.stringify(rule)}`, async () => {
+        await storeStale();
+        await deploy({ pods: ['s1'], rule, more: cached() });
+        pods.s1.behavior = behavior;
+        expect([await served({ path: '/new' }), await served()]).to.deep.equal([error, 'a1']);
+      });
 
     it("collapses the moved requests, and does not serve the standby's response after the return", async () => {
       pods.a1.cacheControl = pods.s1.cacheControl = 'public, max-age=600';

@@ -12,13 +12,27 @@ import type { ExchangeClock } from './exchange-clock.js';
 export interface FailoverState extends FailoverFacts {
   /** The value of `attempts` when the request entered its current backend. */
   readonly earlierAttempts: number;
-  /** The attempts that earlier backends may have received. They count against the retry limit. */
+  /** The attempts of a write that earlier backends may have received. A read has its own retry limit at each backend. */
   readonly spentAttempts: number;
+  /** Set by `returnForStale`. No further attempt is made. */
+  readonly lastFailure: LastFailure | undefined;
   /** Whether the current backend has no usable endpoint. */
   readonly isBackendLost: boolean;
   readonly hasOtherBackend: boolean;
-  /** The backend to move to. `isLastResort` means that the request fails otherwise. */
+  /**
+   * The backend to move to.
+   *
+   * @param isLastResort the request fails otherwise
+   * @param isRetry the current backend may have received the request
+   */
   next(isLastResort: boolean, isRetry: boolean): BackendEntry | undefined;
+  /** For a read that has failed at another backend: its own, if that may have a stale response. */
+  returnForStale(failure: Failure): BackendEntry | undefined;
+}
+
+/** Why and where a request has failed. */
+export interface LastFailure extends Pick<ExchangeState, 'backend' | 'endpoint'> {
+  readonly failure: Failure;
 }
 
 /**

@@ -88,7 +88,7 @@ export function decideRetry(policy: RetryPolicy | undefined, outcome: AttemptOut
  * GEP-1731: connection errors and timeouts are retried regardless of the codes. However, a backend that has
  * not responded may still have processed the request (RFC 9110 section 9.2.2).
  */
-export function isRetriable(outcome: Pick<AttemptOutcome, 'failure' | 'method' | 'isQuery'>): boolean {
+function isRetriable(outcome: AttemptOutcome): boolean {
   const { failure } = outcome;
   if (isUnsent(failure)) return true;
   return (failure.kind === 'timeout' || isDropped(failure)) && isRepeatable(outcome);

@@ -8,9 +8,9 @@ import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../../../transport/
 import { Attempt } from '../attempts/attempt.js';
 import { Attempts, type FailedAttempt, type Sender } from '../attempts/attempts.js';
 import {
+  decideRetry,
   isIdempotent,
   isSafe,
-  isRetriable,
   isUnreachable,
   isUnsent,
   mayReplay,
@@ -41,7 +41,7 @@ import { AbandonedAttempt, keepsSlot } from './abandoned-attempt.js';
 import { checkTransition, type FetchState } from './fetch-state.js';
 import { followBackendEdit } from './follow-backend-edit.js';
 import type { AttemptRecord } from '../exchange-record.js';
-import type { RuleEntry } from '../exchange.js';
+import type { BackendEntry, RuleEntry } from '../exchange.js';
 import { forwardedTrailers } from '../message/request-trailers.js';
 import { FILTER_EFFECTS, RESPONSE_OBSERVER } from '../steps/step-slots.js';
 
@@ -131,8 +131,10 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     this.#enter('unsent');
     if (this.#search) [exchange.backend, this.#search] = [this.#search.backend, undefined];
     if (exchange.body.wasCollected) followBackendEdit(exchange);
+    const last = this.failover?.lastFailure;
+    if (last) this.#giveUp(last.failure);
     // The backend may have been lost while the request waited, for example for its body or for another fetch.
-    if (!this.#leavesLostBackend()) this.#beginAttempts();
+    else if (!this.#leavesLostBackend()) this.#beginAttempts();
   }
 
   #leavesLostBackend(spentAttempts?: number, isRetry?: boolean): boolean {
@@ -421,30 +423,36 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     return attempts.repeatAfter(outcome) || (!isRetry && this.failOver(true, spent));
   }
 
-  /** Retries stay with a usable backend. A read that has used them up still tries each other backend once. */
+  /** A read that has used up its retries here goes on to the next backend. */
   #readsElsewhere(outcome: FailedAttempt): boolean {
-    const hasRetries = (this.#exchange.rule?.retry?.attempts ?? 0) > 0;
-    const isRetried = hasRetries && isSafe(outcome.method) && isRetriable(outcome);
+    const isRetried =
+      decideRetry(this.retryPolicy, { ...outcome, attempts: 1, replaced: true }) !== 'give-up';
     // The other backend could replace a stale response with its own error.
-    if (!isRetried || this.#exchange.tap?.hasFallback === true) return false;
-    return this.failOver(true, this.#attempts.spent + 1, true);
+    if (!isRetried || !isSafe(outcome.method) || this.#exchange.tap?.hasFallback === true) return false;
+    return this.failOver(true, 0, true);
   }
 
   get failover(): FailoverState | undefined {
     return this.#exchange.failover;
   }
 
+  get #mayMove(): boolean {
+    return !this.isCommitted && !this.#search && this.#exchange.body.isComplete;
+  }
+
   /** Moves the request to another backend of its rule. Returns false if there is none, or if it is too late. */
   failOver(isLastResort: boolean, spentAttempts = this.#attempts.spent, isRetry = false): boolean {
-    const exchange = this.#exchange;
-    if (this.isCommitted || this.#search || !exchange.body.isComplete) return false;
-    const backend = this.failover?.next(isLastResort, isRetry);
+    const backend = this.#mayMove ? this.failover?.next(isLastResort, isRetry) : undefined;
     if (!backend || (isRetry && !this.takeRetry())) return false;
-    this.release();
     this.#noteStatus(UNAVAILABLE);
-    this.onWait();
-    exchange.moveTo(backend, spentAttempts);
+    this.#moveTo(backend, spentAttempts);
     return true;
+  }
+
+  #moveTo(backend: BackendEntry, spentAttempts: number): void {
+    this.release();
+    this.onWait();
+    this.#exchange.moveTo(backend, spentAttempts);
   }
 
   /**
@@ -472,15 +480,25 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
    * response.
    */
   #giveUp(failure: Failure): void {
+    this.#noteStatus(failure.status);
+    this.#endRecord(failure.status);
+    const own = this.#mayMove && !this.shed ? this.failover?.returnForStale(failure) : undefined;
+    if (own) this.#moveTo(own, 0);
+    else this.#fail(failure);
+  }
+
+  #fail(failure: Failure): void {
     const exchange = this.#exchange;
     const { tap } = exchange;
     this.release();
-    this.#noteStatus(failure.status);
-    this.#endRecord(failure.status);
     exchange.tap = undefined;
     const isResponded = tap?.onFailure(exchange, failure.status, failure.cause) ?? false;
     tap?.onAbort();
-    if (!isResponded && !this.#response.responded) exchange.fail(failure);
+    if (isResponded || this.#response.responded) return;
+    const last = this.failover?.lastFailure;
+    // The log and the metrics name the backend that has failed.
+    if (last) [exchange.backend, exchange.endpoint] = [last.backend, last.endpoint];
+    exchange.fail(failure);
   }
 
   // — the response —

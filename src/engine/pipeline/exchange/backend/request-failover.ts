@@ -1,7 +1,8 @@
 import { hashText } from '../../../../shared/util/hash.js';
 import { isSafe } from '../attempts/retry-rules.js';
 import type { BackendEntry, RuleEntry, SessionTarget } from '../exchange.js';
-import type { ExchangeState, FailoverState } from '../exchange-state.js';
+import type { ExchangeState, FailoverState, LastFailure } from '../exchange-state.js';
+import type { Failure } from '../gateway-responses/failure.js';
 import { PlainRequestHead, type RequestHead } from '../message/heads.js';
 import { changedHeaders, copyHeaders } from '../steps/request-edits.js';
 import type { FailoverDemand, RuleFailover } from './failover-order.js';
@@ -25,6 +26,7 @@ interface Unprepared {
 export class RequestFailover implements FailoverState {
   earlierAttempts = 0;
   spentAttempts = 0;
+  lastFailure: LastFailure | undefined = undefined;
   readonly #exchange: ExchangeState;
   readonly #rule: RuleEntry;
   readonly #failover: RuleFailover<BackendEntry>;
@@ -38,8 +40,8 @@ export class RequestFailover implements FailoverState {
   /** Where the request goes if the cache of its own backend has no fresh response. */
   #afterMiss: BackendEntry | undefined = undefined;
   #isCounted = false;
-  /** The request has come back to a backend that it had left, which it does at most once. */
-  #hasReturned = false;
+  /** A request goes back to a backend that it has left at most once, and not after it has used up its retries. */
+  #mayReturn = true;
 
   constructor(exchange: ExchangeState, rule: RuleEntry, failover: RuleFailover<BackendEntry>) {
     const { request, caller, context } = exchange;
@@ -115,28 +117,27 @@ export class RequestFailover implements FailoverState {
   next(isLastResort: boolean, isRetry: boolean): BackendEntry | undefined {
     const own = this.#own;
     const current = this.#current;
-    if (!own || !current) return undefined;
+    if (!own || !current || this.lastFailure) return undefined;
+    if (isLastResort && isRetry) this.#mayReturn = false;
     const { order } = this.#failover;
     const demand = { ...this.#demand, failed: [...this.#demand.failed, current] };
     const usable = order.choose(own, demand);
     // A stale response comes before a backend that is known to be failing.
     if (usable || !isLastResort || this.#exchange.tap?.hasFallback === true) return usable;
-    if (isRetry || this.#hasReturned) return order.lastResort(own, demand);
-    return this.#lastResortOrReturn(own, current, demand);
+    const untried = order.lastResort(own, demand);
+    if (untried || !this.#mayReturn || !this.#rule.retry) return untried;
+    // A backend that refused the connection may have restarted during the backoff.
+    return order.lastResort(own, { ...demand, failed: [current] });
   }
 
-  /** A request may go back to a backend that it has left, but only once. */
-  #lastResortOrReturn(
-    own: BackendEntry,
-    current: BackendEntry,
-    demand: FailoverDemand<BackendEntry>,
-  ): BackendEntry | undefined {
-    const { order } = this.#failover;
-    // The request's own backend may have a stale response.
-    if (current !== own && own.policy?.handler === 'proxycache') return own;
-    const untried = order.lastResort(own, demand);
-    // With retries, that backend may have restarted during the backoff.
-    return untried ?? (this.#rule.retry && order.lastResort(own, { ...demand, failed: [current] }));
+  returnForStale(failure: Failure): BackendEntry | undefined {
+    const own = this.#own;
+    const { backend, endpoint, tap } = this.#exchange;
+    const mayBeStored =
+      own !== this.#current && own?.policy?.handler === 'proxycache' && !this.#demand.isWrite;
+    if (!mayBeStored || tap?.hasFallback === true) return undefined;
+    this.lastFailure = { failure, backend, endpoint };
+    return own;
   }
 
   /** Records the backend that the request goes to, and returns the endpoint for its session there. */
@@ -144,7 +145,7 @@ export class RequestFailover implements FailoverState {
     const exchange = this.#exchange;
     this.#current = backend;
     if (!backend) return undefined;
-    if (this.#demand.failed.includes(backend)) this.#hasReturned = true;
+    if (this.#demand.failed.includes(backend)) this.#mayReturn = false;
     if (backend !== this.#own && !this.#isCounted) {
       this.#isCounted = true;
       exchange.services.observer.onFailover?.(this.#rule.route, this.#own?.upstream?.key ?? '');
@@ -168,7 +169,7 @@ export class RequestFailover implements FailoverState {
     if (this.#current && !this.#afterMiss) this.#demand.failed.push(this.#current);
     this.#afterMiss = undefined;
     this.earlierAttempts = exchange.attempts;
-    this.spentAttempts = spentAttempts;
+    this.spentAttempts = this.#demand.isWrite ? spentAttempts : 0;
     // Request buffering may have set Content-Length, which describes the body whatever the backend.
     const names = changedHeaders(before.fields, request.fields).filter((name) => name !== 'content-length');
     copyHeaders(before.fields, request.fields, names);
