@@ -35,7 +35,7 @@ import { EncodedVariants } from './encodings/encoded-variants.js';
 import { GzipReuse } from './encodings/gzip-reuse.js';
 import { BackendFetches } from './fetch/backend-fetches.js';
 import { BypassTap } from './fetch/bypass-tap.js';
-import { headTap } from './fetch/fallback-tap.js';
+import { FallbackTap, headTap } from './fetch/fallback-tap.js';
 import type { FetchServices } from './fetch/fetch.js';
 import { methodTap } from './fetch/invalidation.js';
 import { type ServeStored, StaleFallback } from './fetch/stale-fallback.js';
@@ -200,7 +200,7 @@ export class ObjectCache implements ResponseCache {
     if (this.#findElsewhere(asset, stale) || (!stale && this.#retired.serve(asset))) return TAKEN;
     const key = this.#variants.keyNowOf(visitor);
     const request = { ...visitor, key, asset };
-    if (stale && !hasTried(asset, 'renew') && !isReplaced(asset)) {
+    if (stale && !hasTried(asset, 'renew') && mayFetch(asset)) {
       const renewal = this.#assets.beginRenewal(asset, stale);
       if (renewal) return this.#pass(asset.exchange, new RenewalTap(request, renewal, this.#fetchServices));
       const resume = (): void => {
@@ -225,6 +225,8 @@ export class ObjectCache implements ResponseCache {
     const stored = isSigned ? wholeOnly(candidate) : candidate;
     if (mayHaveEntry(request) && this.#findElsewhere(request, stored ?? withheld)) return TAKEN;
     if ((!stored || stored.response.status === 404) && this.#retired.serve(request)) return TAKEN;
+    if (exchange.failover?.hasGivenUp === true)
+      return this.#pass(exchange, new FallbackTap(request, this.#fallback, stored ? 'stale' : 'uri-miss'));
     return isReplaced(request) ? FETCH : this.#fetchMissing(request, { stored, withheld, isSigned });
   }
 
@@ -342,6 +344,10 @@ export class ObjectCache implements ResponseCache {
 /** Whether failover has replaced the backend. Its entries are then only read: a miss sets no tap, and moves on. */
 function isReplaced({ exchange }: CacheRequest): boolean {
   return exchange.failover?.afterMiss !== undefined;
+}
+
+function mayFetch(request: CacheRequest): boolean {
+  return !isReplaced(request) && request.exchange.failover?.hasGivenUp !== true;
 }
 
 /** A sliced response may lack slices, which a replaced backend cannot supply. */

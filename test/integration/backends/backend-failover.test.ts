@@ -659,6 +659,40 @@ describe('failover between the backends of a rule', function () {
         expect([await served({ path: '/new' }), await served()]).to.deep.equal([error, 'a1']);
       });
 
+    it("serves the standby's own stale response to a HEAD", async () => {
+      pods.s1.cacheControl = 'public, max-age=1, stale-if-error=600';
+      await deploy({ pods: ['s1'], more: cached() });
+      await served();
+      await pods.s1.kill();
+      // Outlast max-age.
+      await new Promise((resolve) => setTimeout(resolve, 1_100));
+      expect((await send({ method: 'HEAD' })).status).to.equal(200);
+    });
+
+    it("serves the stale response or the rejection if the standby's queue is full", async () => {
+      await storeStale();
+      const concurrency = { maxRequests: 1, queueSize: 0 };
+      await deploy({ pods: ['s1'], backends: { concurrency }, more: cached() });
+      pods.s1.behavior = 'hang';
+      const first = served({ path: '/first' });
+      await until(() => pods.s1.requests.length === 1);
+      const { status, headers } = await send({ path: '/new' });
+      expect([status, 'retry-after' in headers, await served()]).to.deep.equal([503, true, 'a1']);
+      await pods.s1.kill();
+      await first;
+    });
+
+    it('does not wait for a fetch at the replaced backend after the standby has failed', async () => {
+      await deploy({ pods: ['a1', 's1'], more: cached() });
+      pods.a1.behavior = pods.s1.behavior = 'hang';
+      const first = served();
+      await until(() => pods.a1.requests.length === 1);
+      const rule = { timeouts: { backendRequest: '300ms' } };
+      await deploy({ pods: ['s1'], terminating: ['a1'], rule, more: cached() });
+      expect([await served(), pods.a1.requests.length]).to.deep.equal(['504', 1]);
+      await Promise.all([pods.a1.kill(), pods.s1.kill(), first]);
+    });
+
     it("collapses the moved requests, and does not serve the standby's response after the return", async () => {
       pods.a1.cacheControl = pods.s1.cacheControl = 'public, max-age=600';
       await deploy({ pods: ['a1', 's1'], more: cached() });

@@ -42,6 +42,10 @@ export class FallbackTap extends BypassTap {
     return this.#fallback.serveOverQuota(this.#request);
   }
 
+  get hasFallback(): boolean {
+    return this.#fallback.canServeWithoutBackend(this.#request, undefined);
+  }
+
   override onFailure(): boolean {
     return this.#fallback.serveWithoutBackend(this.#request);
   }

@@ -14,7 +14,7 @@ export interface FailoverState extends FailoverFacts {
   readonly earlierAttempts: number;
   /** The attempts of a write that earlier backends may have received. A read has its own retry limit at each backend. */
   readonly spentAttempts: number;
-  /** Set by `returnForStale`. No further attempt is made. */
+  /** Set by `lookForStale`. No further attempt is made. */
   readonly lastFailure: LastFailure | undefined;
   /** Whether the current backend has no usable endpoint. */
   readonly isBackendLost: boolean;
@@ -27,11 +27,11 @@ export interface FailoverState extends FailoverFacts {
    */
   next(isLastResort: boolean, isRetry: boolean): BackendEntry | undefined;
   /** For a read that has failed at another backend: its own, if that may have a stale response. */
-  returnForStale(failure: Failure): BackendEntry | undefined;
+  lookForStale(failure: Failure): BackendEntry | undefined;
 }
 
 /** Why and where a request has failed. */
-export interface LastFailure extends Pick<ExchangeState, 'backend' | 'endpoint'> {
+export interface LastFailure extends Pick<ExchangeState, 'backend' | 'endpoint' | 'shed'> {
   readonly failure: Failure;
 }
 

@@ -207,6 +207,8 @@ export interface FailoverFacts {
   readonly keepsSession: boolean;
   /** Set while only the cache of a replaced backend is consulted. The request goes here unless it gets a fresh hit. */
   readonly afterMiss: BackendEntry | undefined;
+  /** The request has failed at other backends, and only looks for a stale response of its own. */
+  readonly hasGivenUp: boolean;
   /** For a write that goes to an uncached backend: the request's own, whose cached responses it invalidates. */
   readonly cachedBackend: BackendEntry | undefined;
 }

@@ -482,7 +482,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
   #giveUp(failure: Failure): void {
     this.#noteStatus(failure.status);
     this.#endRecord(failure.status);
-    const own = this.#mayMove && !this.shed ? this.failover?.returnForStale(failure) : undefined;
+    const own = this.#mayMove ? this.failover?.lookForStale(failure) : undefined;
     if (own) this.#moveTo(own, 0);
     else this.#fail(failure);
   }
@@ -496,8 +496,8 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     tap?.onAbort();
     if (isResponded || this.#response.responded) return;
     const last = this.failover?.lastFailure;
-    // The log and the metrics name the backend that has failed.
-    if (last) [exchange.backend, exchange.endpoint] = [last.backend, last.endpoint];
+    // The response, the log and the metrics describe the backend that has failed.
+    if (last) [exchange.backend, exchange.endpoint, this.shed] = [last.backend, last.endpoint, last.shed];
     exchange.fail(failure);
   }
 

@@ -40,7 +40,7 @@ export class RequestFailover implements FailoverState {
   /** Where the request goes if the cache of its own backend has no fresh response. */
   #afterMiss: BackendEntry | undefined = undefined;
   #isCounted = false;
-  /** A request goes back to a backend that it has left at most once, and not after it has used up its retries. */
+  /** Whether a backend that the request has left may get further attempts. That happens at most once. */
   #mayReturn = true;
 
   constructor(exchange: ExchangeState, rule: RuleEntry, failover: RuleFailover<BackendEntry>) {
@@ -97,6 +97,10 @@ export class RequestFailover implements FailoverState {
     return this.#afterMiss;
   }
 
+  get hasGivenUp(): boolean {
+    return this.lastFailure !== undefined;
+  }
+
   get keepsSession(): boolean {
     if (this.#afterMiss) return true;
     return this.#session?.backend === this.#own && this.#current !== this.#own;
@@ -130,13 +134,13 @@ export class RequestFailover implements FailoverState {
     return order.lastResort(own, { ...demand, failed: [current] });
   }
 
-  returnForStale(failure: Failure): BackendEntry | undefined {
+  lookForStale(failure: Failure): BackendEntry | undefined {
     const own = this.#own;
-    const { backend, endpoint, tap } = this.#exchange;
+    const { backend, endpoint, shed, tap } = this.#exchange;
     const mayBeStored =
       own !== this.#current && own?.policy?.handler === 'proxycache' && !this.#demand.isWrite;
     if (!mayBeStored || tap?.hasFallback === true) return undefined;
-    this.lastFailure = { failure, backend, endpoint };
+    this.lastFailure = { failure, backend, endpoint, shed };
     return own;
   }
 
