@@ -20,7 +20,7 @@ export interface HostOwners {
   readonly implicitTlsOwners: string;
 }
 
-/** Of equal owners, the first by name that has a certificate for the host provides it. */
+/** Of equal owners, the first by name with a usable certificate provides it. One that names the host comes first. */
 export function hostOwnersOf(
   team: Team,
   teams: HostTeams,
@@ -30,10 +30,12 @@ export function hostOwnersOf(
   const find = (host: string, table: 'certificates' | 'implicitTlsHosts'): string | undefined => {
     const secretsOfOwner = (owner: string): readonly string[] =>
       secretsOf(host, rulesOf(owner)?.[table] ?? new Map());
-    const hasValid = (owner: string): boolean =>
-      secretsOfOwner(owner).some((secret) => isValidFor(host, namesOfSecret(`${owner}/${secret}`)));
+    const namesOf = (owner: string): readonly string[] =>
+      secretsOfOwner(owner).flatMap((secret) => namesOfSecret(`${owner}/${secret}`));
     const owners = teams.ownersOf(team, host).filter((owner) => secretsOfOwner(owner).length > 0);
-    return (owners.length > 1 ? owners.find(hasValid) : undefined) ?? owners[0];
+    if (owners.length < 2) return owners[0];
+    const usable = owners.filter((owner) => namesOf(owner).length > 0);
+    return usable.find((owner) => isValidFor(host, namesOf(owner))) ?? usable[0] ?? owners[0];
   };
   const unlessOwn = (owner: string | undefined): string | undefined =>
     owner === team.namespace ? undefined : owner;

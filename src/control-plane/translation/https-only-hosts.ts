@@ -45,6 +45,12 @@ interface ProtectedHost {
   readonly kept: readonly Use[];
 }
 
+/** What port 80 has, by hostname. */
+interface PlainPort {
+  readonly listeners: ReadonlyMap<string, readonly ListenerNode[]>;
+  readonly uses: ReadonlyMap<string, readonly Use[]>;
+}
+
 interface Protected {
   readonly attached: Attached;
   readonly events: readonly PlannedEvent[];
@@ -88,47 +94,70 @@ function findProtectedHosts(
   attached: Attached,
   record: HostRecord,
 ): readonly ProtectedHost[] {
-  const plain = usesByHostname(
-    listeners.filter(({ port, protocol }) => port === HTTP_PORT && protocol === 'http'),
-    attached,
-  );
+  const http = listeners.filter(({ port, protocol }) => port === HTTP_PORT && protocol === 'http');
+  const plain: PlainPort = {
+    listeners: Map.groupBy(http, ({ hostname }) => hostname),
+    uses: usesByHostname(http, attached),
+  };
   const secure = usesByHostname(
     listeners.filter(({ port }) => port === HTTPS_PORT),
     attached,
   );
-  const wildcards = Map.groupBy(listeners.filter(isTeamWildcard), ({ hostname }) => hostname);
   return [...secure].flatMap(([hostname, uses]) => {
-    if (plain.has(hostname) || hostname === '') return [];
+    if (plain.uses.get(hostname)?.some(isLasting) === true || hostname === '') return [];
     // The wildcards of ingress-nginx classes own nothing.
-    const owners = uses.filter(({ route }) => route.wildcardKind === undefined || !hostname.startsWith('*'));
-    const [owner] = owners;
-    if (!owner) return [];
-    const chain = hostnameChain(hostname);
-    const hiding = chain
-      .flatMap((name) => wildcards.get(name) ?? [])
-      .filter((one) => hides(one, owners, record));
-    const intruders: Use[] = [];
-    for (const name of chain) {
-      const covering = plain.get(name) ?? [];
-      intruders.push(...covering.filter((use) => intrudes(use, owners, record)));
-      const kept = covering.filter((use) => !intruders.includes(use) && !hiding.includes(use.listener));
-      if (kept.length > 0) return intruders.length + hiding.length > 0 ? { owner, intruders, kept } : [];
-    }
-    return intruders.length > 0 ? { owner, intruders, kept: [] } : [];
+    const owners = uses
+      .filter(isLasting)
+      .filter(({ route }) => route.wildcardKind === undefined || !hostname.startsWith('*'));
+    return protectHost(owners, plain, record) ?? [];
   });
 }
 
-/** Solvers are left out: they come and go, and serve a host beside its other routes. */
+/** Undefined if no other team is in the way. */
+function protectHost(
+  owners: readonly Use[],
+  plain: PlainPort,
+  record: HostRecord,
+): ProtectedHost | undefined {
+  const [owner] = owners;
+  if (!owner) return undefined;
+  const chain = hostnameChain(owner.hostname);
+  const listeners = chain.flatMap((name) => plain.listeners.get(name) ?? []);
+  const hiding = listeners.filter((one) => isTeamWildcard(one) && hides(one, owners, record));
+  const isOfHidingTeam = ({ listener, route }: Use): boolean =>
+    hiding.some((one) => one === listener || one.owner.namespace === route.namespace);
+  const intruders: Use[] = [];
+  let closest: readonly Use[] = [];
+  for (const name of chain.slice(1)) {
+    const covering = plain.uses.get(name) ?? [];
+    intruders.push(...covering.filter((use) => intrudes(use, owners, record)));
+    closest = covering.filter((use) => isLasting(use) && !intruders.includes(use) && !isOfHidingTeam(use));
+    if (closest.length > 0) break;
+  }
+  // Listener isolation still applies among the other listeners.
+  const kept = closest.filter(
+    ({ listener: { gateway, hostname } }) =>
+      listeners.find((one) => one.gateway === gateway && !hiding.includes(one))?.hostname === hostname,
+  );
+  const isAffected = intruders.length > 0 || (hiding.length > 0 && kept.length > 0);
+  return isAffected ? { owner, intruders, kept } : undefined;
+}
+
 function usesByHostname(
   listeners: readonly ListenerNode[],
   attached: Attached,
 ): ReadonlyMap<string, readonly Use[]> {
   const uses = listeners.flatMap((listener) =>
     [...(attached.get(listener.key) ?? [])].flatMap(([hostname, routes]) =>
-      routes.filter((route) => !servesChallenges(route)).map((route) => ({ listener, route, hostname })),
+      routes.map((route) => ({ listener, route, hostname })),
     ),
   );
   return Map.groupBy(uses, ({ hostname }) => hostname);
+}
+
+/** Solvers come and go, and serve a host beside its other routes. */
+function isLasting({ route }: Use): boolean {
+  return !servesChallenges(route);
 }
 
 function withExclusiveHosts(attached: Attached, hosts: readonly ProtectedHost[]): Attached {

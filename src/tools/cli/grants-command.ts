@@ -91,7 +91,7 @@ function report(
 }
 
 function completeNote({ annotations }: Proposal): readonly string[] {
-  return annotations.size === 0 ? ['note: no grant is missing'] : [];
+  return annotations.size === 0 ? ['note: no grant is missing for what is served now'] : [];
 }
 
 /** Teams choose their paths, which may contain the shell's special characters. */

@@ -8,6 +8,7 @@ import {
   type ClaimRefusal,
   type HostClaim,
   isSameOwner,
+  outranksWildcard,
   type Owner,
   ownerAfter,
   refusalByHttps,
@@ -123,15 +124,13 @@ export class HostClaims<C extends HostClaim> {
     if (!host) return false;
     const { owner: before, claims } = host;
     if (claims.size === 0 && hosts.delete(hostname)) this.#tree.remove(hostname);
+    const above = ownersAbove(hostname, hosts);
     const overHttps = secure ? this.#grantedRoutes(hostname, secure) : [];
-    // A wildcard does not reserve a hostname that it would itself be refused.
-    const above = ownersAbove(hostname, hosts).filter(
-      ([, { first }]) => refusalByHttps(overHttps, undefined, first) === undefined,
-    );
     host.owner = undefined;
     for (const claim of claims.size > 1 ? [...claims].sort(byPrecedence) : claims) {
       const ofHttps = refusalByHttps(overHttps, host.owner, claim);
-      const ofPort = refuse(claim, host.owner, above);
+      const reserving = above.filter(([, owner]) => !outranksWildcard(overHttps, claim, owner));
+      const ofPort = refuse(claim, host.owner, reserving);
       const refusal = ofHttps ? { ...ofHttps, ...ofPort } : ofPort;
       if (!refusal) host.owner = ownerAfter(host.owner, claim);
       if (this.#storeResult(claim, refusal)) changed.push(claim);

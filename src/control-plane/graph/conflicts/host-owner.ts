@@ -91,8 +91,7 @@ export function isSameOwner(a: Owner | undefined, b: Owner | undefined): boolean
 function isSameClaim(a: HostClaim | undefined, b: HostClaim | undefined): boolean {
   if (!a || !b) return a === b;
   const isSameTenant = a.gatewayNamespace === b.gatewayNamespace && a.routeNamespace === b.routeNamespace;
-  const isSameKind = a.yields === b.yields && a.isGranted === b.isGranted && a.needsTrust === b.needsTrust;
-  return isSameTenant && isSameKind && byPrecedence(a, b) === 0;
+  return isSameTenant && a.yields === b.yields && a.isGranted === b.isGranted && byPrecedence(a, b) === 0;
 }
 
 /** The refusal caused by the owner of the hostname itself. */
@@ -143,6 +142,17 @@ export function refusalByHttps(
   if (isTrustedBy(secure, plain, claim)) return undefined;
   const message = `belongs to routes in namespace ${oldest.routeNamespace ?? ''}, which serve it over HTTPS`;
   return { ...conflict(message), isFinal: true };
+}
+
+/**
+ * On port 80, the wildcard of a namespace that came after the HTTPS routes of a host does not keep out those that they trust.
+ *
+ * @param secure as for {@link refusalByHttps}
+ */
+export function outranksWildcard(secure: readonly HostClaim[], claim: HostClaim, { first }: Owner): boolean {
+  const [oldest] = secure;
+  if (!oldest || byPrecedence(first, oldest) < 0) return false;
+  return isTrustedBy(secure, undefined, claim) && !isTrustedBy(secure, undefined, first);
 }
 
 function isTrustedBy(secure: readonly HostClaim[], plain: HostClaim | undefined, claim: HostClaim): boolean {

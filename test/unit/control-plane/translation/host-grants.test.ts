@@ -248,6 +248,17 @@ describe('hostname grants', () => {
       ]);
     });
 
+  it('uses a certificate for another name if no equal owner has a better one', () => {
+    const ingress = (team: string, secretName: string) =>
+      k8s.ingress(`${team}/web`, {
+        rules: [k8s.ingressRule('y.test', 'web', `/${team}`)],
+        tls: [{ secretName }],
+      });
+    const owners = [namespace('shop', 'y.test'), namespace('blog', 'y.test')];
+    const { request } = serve([...owners, ingress('shop', 'tls'), ingress('blog', 'missing')]);
+    expect(request(443, 'y.test', '/shop').certificates).to.equal('Secret/shop/tls');
+  });
+
   it("reports a route for a path that is not attached to the owner's listener", () => {
     const owner = [
       ...SHARED_HOST,

@@ -219,15 +219,9 @@ describe('the edits of a team, without grants', function () {
       listenerSet('bee', { name: 'https', port: 443, protocol: 'HTTPS', hostname: 'b.x.test', tls }),
       k8s.httpRoute('bee/web', own, [{}]),
     ];
+    const solving = { matches: [{ path: { type: 'Exact', value: challenge } }] };
     const solverOf = (namespace: string) =>
-      k8s.httpRoute(
-        `${namespace}/solver`,
-        gateway,
-        [{ matches: [{ path: { type: 'Exact', value: challenge } }] }],
-        {
-          hostnames: ['b.x.test'],
-        },
-      );
+      k8s.httpRoute(`${namespace}/solver`, gateway, [solving], { hostnames: ['b.x.test'] });
     const listenerFor = (hostname: string) => listenerSet('cat', { ...http, hostname });
     const route = k8s.httpRoute('cat/web', own, [{}]);
     const edits = {
@@ -236,6 +230,8 @@ describe('the edits of a team, without grants', function () {
       'a wildcard listener': [listenerFor('*.x.test')],
       'a wildcard listener with a route': [listenerFor('*.x.test'), route],
       'a wildcard route': [k8s.httpRoute('cat/web', gateway, [{}], { hostnames: ['*.x.test'] })],
+      'a wildcard solver': [k8s.httpRoute('cat/web', gateway, [solving], { hostnames: ['*.x.test'] })],
+      'a solver without hostnames': [k8s.httpRoute('cat/web', gateway, [solving])],
       'a route without hostnames': [k8s.httpRoute('cat/web', gateway, [{}])],
     };
 
@@ -245,13 +241,35 @@ describe('the edits of a team, without grants', function () {
           const cluster = new Cluster();
           cluster.apply([...base, ...site]);
           for (const { request } of cluster.apply(objects))
-            expect(request(80, 'b.x.test').route).to.equal('HTTPRoute/infra/to-https');
+            for (const path of ['/', challenge])
+              expect(request(80, 'b.x.test', path).route).to.equal('HTTPRoute/infra/to-https');
           for (const { request } of cluster.apply([solverOf(issuer)]))
             expect(['/', challenge].map((path) => request(80, 'b.x.test', path).route)).to.deep.equal([
               'HTTPRoute/infra/to-https',
               `HTTPRoute/${issuer}/solver`,
             ]);
         });
+
+    it('do not block its solver by a wildcard route for other paths', () => {
+      const cluster = new Cluster();
+      const rules = [{ matches: [{ path: { value: '/api' } }] }];
+      cluster.apply([...base, ...site]);
+      cluster.apply([k8s.httpRoute('cat/web', gateway, rules, { hostnames: ['*.x.test'] })]);
+      const last = cluster.apply([solverOf('bee')]).at(-1);
+      expect(last?.request(80, 'b.x.test', challenge).route).to.equal('HTTPRoute/bee/solver');
+    });
+
+    it("do not lift the isolation of the owner's own listener", () => {
+      const cluster = new Cluster();
+      const ofOwner = { parentRef: gateway, listeners: [{ ...http, hostname: '*.x.test' }] };
+      cluster.apply([...base, ...site, k8s.manifest('ListenerSet', 'bee/plain', ofOwner)]);
+      expect(
+        cluster
+          .apply([listenerFor('*.test')])
+          .at(-1)
+          ?.request(80, 'b.x.test'),
+      ).to.deep.equal({});
+    });
 
     it('get the other names below a wildcard listener', () => {
       const cluster = new Cluster();
