@@ -16,6 +16,7 @@ import {
   redirectsToHttps,
   servesChallenges,
 } from './challenge-routes.js';
+import { isIsolated, type RouteUse } from './host-ownership.js';
 import type { OwnershipRounds } from './ownership-rounds.js';
 import type { ListenerResolution } from './resolve-listeners.js';
 
@@ -178,6 +179,13 @@ function indexHolders({ routes, resolution, ownership }: ChallengeInput): Index 
         !ownership.lostListeners.has(key),
     );
   const addresses = new Map(listeners.map(({ key, gateway }) => [key, addressOfGateway.get(gateway) ?? '']));
+  const byLocation = Map.groupBy(
+    listeners.filter(({ servable }) => servable),
+    ({ port, hostname }) => `${port} ${hostname}`,
+  );
+  const hasClaimed = (use: RouteUse): boolean =>
+    isBlocking(use.listener) ||
+    !isIsolated(use, (name) => byLocation.get(`${use.listener.port} ${name}`) ?? []);
   const ofRoutes = routes.flatMap((route) => {
     if (servesChallenges(route) || route.wildcardKind === 'pattern') return [];
     const refusals = ownership.refusalsOf(route);
@@ -190,7 +198,8 @@ function indexHolders({ routes, resolution, ownership }: ChallengeInput): Index 
         .filter(
           (hostname) => !refusals.some((one) => one.listener === listener.key && one.hostname === hostname),
         )
-        .map((hostname) => ({ listener, route, hostname })),
+        .map((hostname) => ({ listener, route, hostname }))
+        .filter(hasClaimed),
     );
   });
   const ofListeners = listeners

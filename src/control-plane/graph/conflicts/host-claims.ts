@@ -8,7 +8,7 @@ import {
   type ClaimRefusal,
   type HostClaim,
   isSameOwner,
-  outranksWildcard,
+  outranks,
   type Owner,
   ownerAfter,
   refusalByHttps,
@@ -129,8 +129,9 @@ export class HostClaims<C extends HostClaim> {
     host.owner = undefined;
     for (const claim of claims.size > 1 ? [...claims].sort(byPrecedence) : claims) {
       const ofHttps = refusalByHttps(overHttps, host.owner, claim);
-      const reserving = above.filter(([, owner]) => !outranksWildcard(overHttps, claim, owner));
-      const ofPort = refuse(claim, host.owner, reserving);
+      const reserving = above.filter(([, owner]) => !outranks(overHttps, claim, owner));
+      const isBesideOwner = claim.isSolver === true && outranks(overHttps, claim, host.owner);
+      const ofPort = refuse(claim, isBesideOwner ? undefined : host.owner, reserving);
       const refusal = ofHttps ? { ...ofHttps, ...ofPort } : ofPort;
       if (!refusal) host.owner = ownerAfter(host.owner, claim);
       if (this.#storeResult(claim, refusal)) changed.push(claim);

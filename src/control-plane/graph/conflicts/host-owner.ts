@@ -27,6 +27,8 @@ export interface HostClaim {
   readonly mayShare: boolean;
   /** An ACME solver or a host pattern. It serves beside the owner and never becomes the owner, so it blocks no later claim. */
   readonly isGuest?: boolean;
+  /** The route serves nothing but ACME challenges. */
+  readonly isSolver?: boolean;
   /** The Namespace owns the hostname by a grant. Such a claim is never refused, and precedes those of other classes. */
   readonly isGranted?: boolean;
   /** A listener that a Gateway provides for teams, and that has no certificate for a single host. No grant displaces it. */
@@ -38,11 +40,10 @@ export interface HostClaim {
    * that its annotation allows to respond to ACME challenges.
    */
   readonly trusts?: readonly string[];
-  /**
-   * Set on port 80 for a route that could respond to an ACME challenge, and for a team's listener, which would hide the
-   * Gateway's redirect and solvers. Its namespace must be in `trusts` of the HTTPS routes.
-   */
+  /** Set for a route on port 80 that could respond to an ACME challenge. It must be in `trusts` of the HTTPS routes. */
   readonly needsTrust?: boolean;
+  /** Set for a team's listener on port 80 and for its routes. They would hide the Gateway's redirect and solvers. */
+  readonly isAtTeamListener?: boolean;
   /** Its position in the record of hostnames, which takes precedence over its age. Absent: not recorded. */
   readonly rank?: number;
   /** The namespace that owns the hostname according to the record, and whose objects cannot be read now. It keeps the hostname. */
@@ -135,24 +136,25 @@ export function refusalByHttps(
 ): ClaimRefusal | undefined {
   const [oldest] = secure;
   const plain = owner?.routes;
-  if (claim.needsTrust !== true || !oldest || byPrecedence(oldest, plain ?? claim) > 0) return undefined;
-  // Below an HTTPS wildcard, a listener is free, and each of its routes is judged.
-  if (claim.routeNamespace === undefined && !coversHostname(claim.hostname, oldest.hostname))
-    return undefined;
+  if (!oldest || byPrecedence(oldest, plain ?? claim) > 0) return undefined;
+  const hidesHost = claim.isAtTeamListener === true && coversHostname(claim.hostname, oldest.hostname);
+  if (claim.needsTrust !== true && !hidesHost) return undefined;
   if (isTrustedBy(secure, plain, claim)) return undefined;
   const message = `belongs to routes in namespace ${oldest.routeNamespace ?? ''}, which serve it over HTTPS`;
   return { ...conflict(message), isFinal: true };
 }
 
 /**
- * On port 80, the wildcard of a namespace that came after the HTTPS routes of a host does not keep out those that they trust.
+ * Whether the HTTPS routes of a host trust a claim on port 80, and not the owner that came there after them. That owner's
+ * wildcard then does not keep out the claim, and its own use of the host does not keep out a solver.
  *
  * @param secure as for {@link refusalByHttps}
  */
-export function outranksWildcard(secure: readonly HostClaim[], claim: HostClaim, { first }: Owner): boolean {
+export function outranks(secure: readonly HostClaim[], claim: HostClaim, owner: Owner | undefined): boolean {
   const [oldest] = secure;
-  if (!oldest || byPrecedence(first, oldest) < 0) return false;
-  return isTrustedBy(secure, undefined, claim) && !isTrustedBy(secure, undefined, first);
+  const rival = owner?.routes ?? owner?.first;
+  if (!oldest || !rival || byPrecedence(rival, oldest) < 0) return false;
+  return isTrustedBy(secure, undefined, claim) && !isTrustedBy(secure, undefined, rival);
 }
 
 function isTrustedBy(secure: readonly HostClaim[], plain: HostClaim | undefined, claim: HostClaim): boolean {

@@ -41,15 +41,9 @@ class Isolation {
 
   /** Whether the listener serves the route for some host of `hostname`, rather than being fully shadowed by another. */
   serves({ listener, crossNamespacePaths }: SharedListener, route: RouteNode, hostname: string): boolean {
-    const counts = (key: string): boolean => {
-      const other = this.#nodes.get(key);
-      return other !== undefined && (crossNamespacePaths || !isOfOtherTeam(other, route, listener));
-    };
-    return (
-      hostnameChain(hostname).find((one) =>
-        [...this.#listeners.of(portKeyOf(listener, one))].some(counts),
-      ) === listener.hostname
-    );
+    const listenersOf = (name: string): readonly ListenerNode[] =>
+      [...this.#listeners.of(portKeyOf(listener, name))].flatMap((key) => this.#nodes.get(key) ?? []);
+    return !isIsolated({ route, listener, hostname }, listenersOf, crossNamespacePaths);
   }
 
   /** The keys of the listeners on the same Gateway and port whose hostname covers that of this one. It may shadow them. */
@@ -58,6 +52,34 @@ class Isolation {
       ...this.#listeners.of(portKeyOf(listener, one)),
     ]);
   }
+}
+
+/** A route that asks for a hostname at a listener. */
+export interface RouteUse {
+  readonly listener: ListenerNode;
+  readonly route: RouteNode;
+  readonly hostname: string;
+}
+
+/**
+ * Whether a more specific listener of the Gateway gets the whole hostname. The route then makes no claim to it, so
+ * nothing may serve the route there.
+ *
+ * @param listenersOf the listeners on the same port, by their hostname
+ */
+export function isIsolated(
+  { route, listener, hostname }: RouteUse,
+  listenersOf: (hostname: string) => readonly ListenerNode[],
+  crossNamespacePaths = false,
+): boolean {
+  const chain = hostnameChain(hostname);
+  return chain
+    .slice(0, chain.indexOf(listener.hostname))
+    .flatMap((name) => listenersOf(name))
+    .some(
+      (other) =>
+        other.gateway === listener.gateway && (crossNamespacePaths || !isOfOtherTeam(other, route, listener)),
+    );
 }
 
 /**
@@ -338,7 +360,7 @@ function claimOfListener({ listener, address, crossNamespacePaths }: SharedListe
     id: `${isOfIngresses ? INGRESS_RANK : '0'}/${namespace}/${name}/${listener.name}`,
     position: kind === 'Gateway' ? 0 : 1,
     listener: listener.key,
-    ...(isTeamHttpListener(listener) && !crossNamespacePaths && { needsTrust: true }),
+    isAtTeamListener: isTeamHttpListener(listener) && !crossNamespacePaths,
     ...(ownsByGrant(listener) && GRANTED),
     ...(resistsGrants(listener) && { resistsGrants: true }),
   };
@@ -356,9 +378,10 @@ function claimOfRoute(
   { hostname, position }: Pick<Claim, 'hostname' | 'position'>,
   { listener, address, crossNamespacePaths }: SharedListener,
 ): Claim {
+  const isSolver = servesChallenges(route);
   const isGuest =
     route.wildcardKind === 'pattern' ||
-    (route.namespace === listener.owner.namespace && servesChallenges(route)) ||
+    (route.namespace === listener.owner.namespace && isSolver) ||
     (isBlocking(listener) && servesTeams(route, listener));
   return {
     namespace: route.namespace,
@@ -367,6 +390,7 @@ function claimOfRoute(
     address,
     hostname,
     isGuest,
+    isSolver,
     yields: route.wildcardKind !== undefined,
     gatewayNamespace: gatewayNamespaceOf(listener),
     routeNamespace: route.namespace,
@@ -381,6 +405,7 @@ function claimOfRoute(
       listener.protocol === 'http' &&
       !crossNamespacePaths &&
       mayRespondToChallenges(route),
+    isAtTeamListener: isTeamHttpListener(listener) && !crossNamespacePaths,
     createdAt: route.createdAt,
     id: `${isImplied(route) ? INGRESS_RANK : '1'}/${route.id}/${route.kind}`,
     position,

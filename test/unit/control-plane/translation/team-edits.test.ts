@@ -224,12 +224,18 @@ describe('the edits of a team, without grants', function () {
       k8s.httpRoute(`${namespace}/solver`, gateway, [solving], { hostnames: ['b.x.test'] });
     const listenerFor = (hostname: string) => listenerSet('cat', { ...http, hostname });
     const route = k8s.httpRoute('cat/web', own, [{}]);
+    const named = (namespace: string, value = '/') =>
+      k8s.httpRoute(`${namespace}/named`, gateway, [{ matches: [{ path: { value } }] }], {
+        hostnames: ['b.x.test'],
+      });
     const edits = {
       'a listener for it': [listenerFor('b.x.test')],
       'a listener for it with a route': [listenerFor('b.x.test'), route],
       'a wildcard listener': [listenerFor('*.x.test')],
       'a wildcard listener with a route': [listenerFor('*.x.test'), route],
       'a wildcard route': [k8s.httpRoute('cat/web', gateway, [{}], { hostnames: ['*.x.test'] })],
+      'a solver for it behind a wildcard listener': [listenerFor('*.x.test'), solverOf('cat')],
+      'a route for it behind a wildcard listener': [listenerFor('*.x.test'), route, named('cat')],
       'a wildcard solver': [k8s.httpRoute('cat/web', gateway, [solving], { hostnames: ['*.x.test'] })],
       'a solver without hostnames': [k8s.httpRoute('cat/web', gateway, [solving])],
       'a route without hostnames': [k8s.httpRoute('cat/web', gateway, [{}])],
@@ -269,6 +275,51 @@ describe('the edits of a team, without grants', function () {
           .at(-1)
           ?.request(80, 'b.x.test'),
       ).to.deep.equal({});
+    });
+
+    it("do not add a path to the owner's own route from behind a wildcard listener", () => {
+      const cluster = new Cluster();
+      cluster.apply([...base, ...site, named('bee')]);
+      const last = cluster.apply([listenerFor('*.x.test'), named('cat', '/login')]).at(-1);
+      expect(last?.request(80, 'b.x.test', '/login').route).to.equal('HTTPRoute/bee/named');
+    });
+
+    it('never get its challenges or the paths of its own route, whatever they combine', async () => {
+      const hostname = fc.constantFrom('b.x.test', '*.x.test', '*.test');
+      const ofPath = (value: string) => ({ matches: [{ path: { value } }] });
+      const anyRoute = fc
+        .record({
+          name: fc.constantFrom('one', 'two', 'three'),
+          parent: fc.constantFrom<object>(gateway, own),
+          host: fc.option(hostname, { freq: 4 }),
+          rule: fc.constantFrom<object>(ofPath('/'), ofPath('/login'), solving, toHttps),
+        })
+        .map(({ name, parent, host, rule }) =>
+          k8s.httpRoute(
+            `cat/${rule === toHttps ? 'redirect' : name}`,
+            parent,
+            [rule],
+            host ? { hostnames: [host] } : {},
+          ),
+        );
+      const anyEdits = fc.array(fc.oneof(hostname.map(listenerFor), anyRoute, anyRoute), {
+        minLength: 2,
+        maxLength: 6,
+      });
+      await fc.assert(
+        fc.property(fc.boolean(), fc.constantFrom('infra', 'bee'), anyEdits, (hasRoute, issuer, objects) => {
+          const cluster = new Cluster();
+          cluster.apply([...base, ...site, ...(hasRoute ? [named('bee')] : [])]);
+          for (const object of objects)
+            for (const { request } of cluster.apply([object])) {
+              expect(request(80, 'b.x.test', challenge).route ?? '').not.to.match(/cat\/(?!redirect)/);
+              if (hasRoute) expect(request(80, 'b.x.test', '/login').route).to.equal('HTTPRoute/bee/named');
+            }
+          const last = cluster.apply([solverOf(issuer)]).at(-1);
+          expect(last?.request(80, 'b.x.test', challenge).route).to.equal(`HTTPRoute/${issuer}/solver`);
+        }),
+        { numRuns: RUNS * 5 },
+      );
     });
 
     it('get the other names below a wildcard listener', () => {
