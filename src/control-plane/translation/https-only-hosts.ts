@@ -16,7 +16,6 @@ import {
   servesChallenges,
   trustedByHttps,
 } from '../graph/conflicts/challenge-routes.js';
-import { isIsolated, type RouteUse as Use } from '../graph/conflicts/host-ownership.js';
 import type { HostRecord, HostUse } from '../graph/conflicts/host-record.js';
 import { compareAge } from '../graph/conflicts/precedence.js';
 import type { Graph } from '../graph/graph.js';
@@ -29,6 +28,13 @@ import type { HostRouteList, RoutesByHostname } from './attached-routes.js';
 
 /** By listener key. */
 type Attached = ReadonlyMap<string, RoutesByHostname>;
+
+/** A route that serves a hostname at a listener. */
+interface Use {
+  readonly listener: ListenerNode;
+  readonly route: RouteNode;
+  readonly hostname: string;
+}
 
 /** A host that another team must not get on port 80. */
 interface ProtectedHost {
@@ -89,19 +95,15 @@ function findProtectedHosts(
   record: HostRecord,
 ): readonly ProtectedHost[] {
   const http = listeners.filter(({ port, protocol }) => port === HTTP_PORT && protocol === 'http');
-  const byHostname = Map.groupBy(http, ({ hostname }) => hostname);
-  const reachable = usesOf(http, attached).filter(
-    (use) => !isIsolated(use, (name) => byHostname.get(name) ?? []),
-  );
   const plain: PlainPort = {
-    listeners: byHostname,
-    uses: Map.groupBy(reachable, ({ hostname }) => hostname),
+    listeners: Map.groupBy(http, ({ hostname }) => hostname),
+    uses: usesByHostname(http, attached),
   };
-  const secure = usesOf(
+  const secure = usesByHostname(
     listeners.filter(({ port }) => port === HTTPS_PORT),
     attached,
   );
-  return [...Map.groupBy(secure, ({ hostname }) => hostname)].flatMap(([hostname, uses]) => {
+  return [...secure].flatMap(([hostname, uses]) => {
     if (plain.uses.get(hostname)?.some(isLasting) === true || hostname === '') return [];
     // The wildcards of ingress-nginx classes own nothing.
     const owners = uses
@@ -141,12 +143,16 @@ function protectHost(
   return isAffected ? { owner, intruders, kept } : undefined;
 }
 
-function usesOf(listeners: readonly ListenerNode[], attached: Attached): readonly Use[] {
-  return listeners.flatMap((listener) =>
+function usesByHostname(
+  listeners: readonly ListenerNode[],
+  attached: Attached,
+): ReadonlyMap<string, readonly Use[]> {
+  const uses = listeners.flatMap((listener) =>
     [...(attached.get(listener.key) ?? [])].flatMap(([hostname, routes]) =>
       routes.map((route) => ({ listener, route, hostname })),
     ),
   );
+  return Map.groupBy(uses, ({ hostname }) => hostname);
 }
 
 /** Solvers come and go, and serve a host beside its other routes. */

@@ -4,7 +4,7 @@
  * - A listener whose namespace is granted only some names within its hostname gets only those.
  * - A team's wildcard listener, or one that is closed, does not take a hostname that another team serves at a broader one.
  */
-import { isIsolated, isOfOtherTeam } from '../graph/conflicts/host-ownership.js';
+import { isOfOtherTeam } from '../graph/conflicts/host-ownership.js';
 import { ownedAddressOf } from '../graph/conflicts/resolve-listeners.js';
 import type { Graph } from '../graph/graph.js';
 import { isBroad, lookupIn, ownersOf as grantedOwnersOf } from '../graph/host-grants/grant-table.js';
@@ -18,7 +18,6 @@ import {
 } from '../graph/nodes/listener-node.js';
 import { coversHostname, hostnameChain } from '../graph/references/hostname.js';
 import { type PlannedEvent, warning } from '../planning/events.js';
-import type { HostRouteList } from './attached-routes.js';
 import { hasSeveralGateways, type RoutesOfListener } from './http-servers.js';
 import { mayUseHandshake } from './tls.js';
 
@@ -68,7 +67,7 @@ export class NarrowedListeners {
     return members.flatMap((member) =>
       isPartial(member.listener)
         ? holdersOf(member, byHostname, ownersOf).flatMap(({ hostname, holder }) =>
-            holder === member ? this.#narrow(member, hostname, byHostname) : [],
+            holder === member ? this.#narrow(member, hostname) : [],
           )
         : member,
     );
@@ -86,9 +85,7 @@ export class NarrowedListeners {
     const shadowed = members
       .filter(({ listener }) => broader.has(listener.hostname))
       .flatMap((member) => holdersOf(member, byHostname, ownersOf).filter(({ isShadowed }) => isShadowed));
-    const copies = [
-      ...new Set(shadowed.map(({ hostname, holder }) => this.#narrow(holder, hostname, byHostname))),
-    ];
+    const copies = [...new Set(shadowed.map(({ hostname, holder }) => this.#narrow(holder, hostname)))];
     if (copies.length === 0) return members;
     const copied = new Set(copies.map(({ listener }) => listener.hostname));
     return [
@@ -97,18 +94,13 @@ export class NarrowedListeners {
     ];
   }
 
-  #narrow(
-    member: RoutesOfListener,
-    hostname: string,
-    byHostname: ReadonlyMap<string, Members>,
-  ): RoutesOfListener {
-    const { listener, features, routes } = member;
+  #narrow({ listener, features, routes }: RoutesOfListener, hostname: string): RoutesOfListener {
     const key = `${listener.key} ${listener.hostname} ${hostname}`;
     const names = isBroad(hostname)
       ? [...routes.keys()].filter((name) => coversHostname(hostname, name))
       : [hostname];
     const within = names.flatMap((name) =>
-      routes.has(name) ? [[name, claimedRoutes(member, name, byHostname)] as const] : [],
+      routes.has(name) ? [[name, routes.get(name) ?? []] as const] : [],
     );
     const copy = this.#listeners.get(key, [listener], () => ({
       ...listener,
@@ -121,22 +113,6 @@ export class NarrowedListeners {
       routes: new Map(within),
     }));
   }
-}
-
-/** Ownership has not judged a route that a listener of its own team hides, so a copy must not bring it back. Grants judge all. */
-function claimedRoutes(
-  { listener, routes }: RoutesOfListener,
-  hostname: string,
-  byHostname: ReadonlyMap<string, Members>,
-): HostRouteList {
-  const all = routes.get(hostname) ?? [];
-  if (isBlocking(listener)) return all;
-  const listenersOf = (name: string): readonly ListenerNode[] =>
-    byHostname.get(name)?.map((one) => one.listener) ?? [];
-  const claimed = all.filter((route) => !isIsolated({ route, listener, hostname }, listenersOf));
-  return claimed.length === all.length
-    ? all
-    : Object.assign(claimed, { isExclusive: all.isExclusive === true });
 }
 
 /** Ownership has already decided about a served listener for a single host, so that one never yields. */

@@ -15,7 +15,6 @@ configuration:
               - tcp/[::]:80|*|*.x.test
               - tcp/[::]:80|*|blog.x.test
               - tcp/[::]:80|*|pay.x.test
-              - tcp/[::]:80|*|shop.x.test
         - hostname: shop.x.test
           listeners:
             - ListenerSet/blog/foreign/host
@@ -47,11 +46,6 @@ configuration:
       hostname: pay.x.test
       routes:
         - HTTPRoute/blog/partly@Gateway/infra/shared
-    - key: tcp/[::]:80|*|shop.x.test
-      hostname: shop.x.test
-      routes:
-        - HTTPRoute/blog/partly@Gateway/infra/shared
-        - HTTPRoute/blog/refused@Gateway/infra/shared
   routes:
     - key: HTTPRoute/blog/partly@Gateway/infra/shared
       kind: HTTPRoute
@@ -74,22 +68,6 @@ configuration:
             - path:
                 type: prefix
                 value: /orders
-              headers: []
-              queryParams: []
-          filters: []
-          backends: []
-          timeouts: {}
-    - key: HTTPRoute/blog/refused@Gateway/infra/shared
-      kind: HTTPRoute
-      namespace: blog
-      name: refused
-      createdAt: 1767225600000
-      rules:
-        - index: 0
-          matches:
-            - path:
-                type: prefix
-                value: /auth
               headers: []
               queryParams: []
           filters: []

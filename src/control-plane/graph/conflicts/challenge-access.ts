@@ -3,11 +3,12 @@
  * gets a certificate for the host, so only namespaces that the owner already trusts with the host may.
  */
 
+import { parseNamespacedName } from '../../../shared/formats/object-keys.js';
 import type { List } from '../../../shared/util/collections/list.js';
 import { SOLVER_NAMESPACES } from '../../apis/ingress/implied-names.js';
 import { servesTeams } from '../host-grants/route-grants.js';
 import { isBlocking, type ListenerNode } from '../nodes/listener-node.js';
-import type { HostRefusal, RouteNode } from '../nodes/route.js';
+import { type HostRefusal, type RouteNode, withoutHosts } from '../nodes/route.js';
 import { hostnameChain } from '../references/hostname.js';
 import {
   certificateNamespaces,
@@ -16,14 +17,13 @@ import {
   redirectsToHttps,
   servesChallenges,
 } from './challenge-routes.js';
-import { isIsolated, type RouteUse } from './host-ownership.js';
 import type { OwnershipRounds } from './ownership-rounds.js';
 import type { ListenerResolution } from './resolve-listeners.js';
 
 interface ChallengeInput {
   readonly routes: List<RouteNode>;
   readonly resolution: ListenerResolution;
-  readonly ownership: Pick<OwnershipRounds, 'refusalsOf' | 'lostListeners'>;
+  readonly ownership: Pick<OwnershipRounds, 'refusalsOf' | 'hiddenOf' | 'lostListeners'>;
 }
 
 /** A listener that serves a hostname. `route` is set if the hostname comes from a route, and not from the listener itself. */
@@ -159,7 +159,8 @@ function speaksFor({ listener, route }: Holder, owners: readonly string[] | unde
 }
 
 function namespacesOf({ listener, route }: Holder): readonly string[] {
-  return [listener.owner.namespace, ...(route ? [route.namespace, ...(route.solverNamespaces ?? [])] : [])];
+  const ofListener = [listener.owner.namespace, parseNamespacedName(listener.gateway).namespace];
+  return [...ofListener, ...(route ? [route.namespace, ...(route.solverNamespaces ?? [])] : [])];
 }
 
 function indexHolders({ routes, resolution, ownership }: ChallengeInput): Index {
@@ -179,27 +180,15 @@ function indexHolders({ routes, resolution, ownership }: ChallengeInput): Index 
         !ownership.lostListeners.has(key),
     );
   const addresses = new Map(listeners.map(({ key, gateway }) => [key, addressOfGateway.get(gateway) ?? '']));
-  const byLocation = Map.groupBy(
-    listeners.filter(({ servable }) => servable),
-    ({ port, hostname }) => `${port} ${hostname}`,
-  );
-  const hasClaimed = (use: RouteUse): boolean =>
-    isBlocking(use.listener) ||
-    !isIsolated(use, (name) => byLocation.get(`${use.listener.port} ${name}`) ?? []);
   const ofRoutes = routes.flatMap((route) => {
     if (servesChallenges(route) || route.wildcardKind === 'pattern') return [];
-    const refusals = ownership.refusalsOf(route);
+    const unserved = [...ownership.refusalsOf(route), ...ownership.hiddenOf(route)];
     // Conflicts are resolved only on served listeners, so a route on another one is not known to own its hostnames.
     const attached = route.parents
       .flatMap((parent) => parent.attached)
       .filter(({ listener }) => listener.servable && addresses.has(listener.key));
-    return attached.flatMap(({ listener, hostnames }) =>
-      hostnames
-        .filter(
-          (hostname) => !refusals.some((one) => one.listener === listener.key && one.hostname === hostname),
-        )
-        .map((hostname) => ({ listener, route, hostname }))
-        .filter(hasClaimed),
+    return withoutHosts(unserved, attached).flatMap(({ listener, hostnames }) =>
+      hostnames.map((hostname) => ({ listener, route, hostname })),
     );
   });
   const ofListeners = listeners

@@ -6,8 +6,14 @@ import { GATEWAY_NAMESPACE, isImplied } from '../../apis/ingress/implied-names.j
 import type { AttachedListener } from '../nodes/attachment.js';
 import { isBroad } from '../host-grants/grant-table.js';
 import { servesTeams } from '../host-grants/route-grants.js';
-import { isBlocking, isPartial, type ListenerNode, ownsByGrant } from '../nodes/listener-node.js';
-import type { HostRefusal, RouteNode } from '../nodes/route.js';
+import {
+  carriesStreams,
+  isBlocking,
+  isPartial,
+  type ListenerNode,
+  ownsByGrant,
+} from '../nodes/listener-node.js';
+import type { HostRefusal, ListenerHost, RouteNode } from '../nodes/route.js';
 import { coveredBy, hostnameChain } from '../references/hostname.js';
 import {
   HTTP_PORT,
@@ -41,9 +47,18 @@ class Isolation {
 
   /** Whether the listener serves the route for some host of `hostname`, rather than being fully shadowed by another. */
   serves({ listener, crossNamespacePaths }: SharedListener, route: RouteNode, hostname: string): boolean {
-    const listenersOf = (name: string): readonly ListenerNode[] =>
-      [...this.#listeners.of(portKeyOf(listener, name))].flatMap((key) => this.#nodes.get(key) ?? []);
-    return !isIsolated({ route, listener, hostname }, listenersOf, crossNamespacePaths);
+    const hides = (other: ListenerNode | undefined): boolean => {
+      if (!other) return false;
+      // A TLS connection goes to the route for its server name, even below the wildcard of another listener.
+      if (carriesStreams(listener) && other.hostname !== hostname) return isAttached(route, other);
+      return crossNamespacePaths || !isOfOtherTeam(other, route, listener);
+    };
+    const chain = hostnameChain(hostname);
+    return !chain
+      .slice(0, chain.indexOf(listener.hostname))
+      .some((one) =>
+        [...this.#listeners.of(portKeyOf(listener, one))].some((key) => hides(this.#nodes.get(key))),
+      );
   }
 
   /** The keys of the listeners on the same Gateway and port whose hostname covers that of this one. It may shadow them. */
@@ -52,34 +67,6 @@ class Isolation {
       ...this.#listeners.of(portKeyOf(listener, one)),
     ]);
   }
-}
-
-/** A route that asks for a hostname at a listener. */
-export interface RouteUse {
-  readonly listener: ListenerNode;
-  readonly route: RouteNode;
-  readonly hostname: string;
-}
-
-/**
- * Whether a more specific listener of the Gateway gets the whole hostname. The route then makes no claim to it, so
- * nothing may serve the route there.
- *
- * @param listenersOf the listeners on the same port, by their hostname
- */
-export function isIsolated(
-  { route, listener, hostname }: RouteUse,
-  listenersOf: (hostname: string) => readonly ListenerNode[],
-  crossNamespacePaths = false,
-): boolean {
-  const chain = hostnameChain(hostname);
-  return chain
-    .slice(0, chain.indexOf(listener.hostname))
-    .flatMap((name) => listenersOf(name))
-    .some(
-      (other) =>
-        other.gateway === listener.gateway && (crossNamespacePaths || !isOfOtherTeam(other, route, listener)),
-    );
 }
 
 /**
@@ -93,8 +80,12 @@ export function isOfOtherTeam(other: ListenerNode, route: RouteNode, listener: L
     namespace !== route.namespace &&
     namespace !== listener.owner.namespace &&
     !isAuxiliary(route, listener) &&
-    attachmentsOf(route).every((one) => one.listener.key !== other.key)
+    !isAttached(route, other)
   );
+}
+
+function isAttached(route: RouteNode, { key }: ListenerNode): boolean {
+  return attachmentsOf(route).some(({ listener }) => listener.key === key);
 }
 
 /** Redirects to HTTPS and ACME solvers often attach to every listener, but are not meant to serve HTTPS. */
@@ -187,6 +178,17 @@ export class HostOwnership {
     return (this.#ofRoutes.get(route) ?? []).flatMap((claim) => {
       const refusal = this.#claims.refusalOf(claim);
       return refusal ? [{ listener: claim.listener, hostname: claim.hostname, ...refusal }] : [];
+    });
+  }
+
+  /** The hostnames that a more specific listener gets instead. The route makes no claim to them, so nothing may serve them. */
+  hiddenOf(route: RouteNode): readonly ListenerHost[] {
+    return collect(attachmentsOf(route), ({ listener, hostnames, owned }) => {
+      const member = owned ? undefined : this.#listeners.get(listener.key);
+      const hidden = hostnames.filter(
+        (hostname) => member && !this.#isolation.serves(member, route, hostname),
+      );
+      return hidden.map((hostname) => ({ listener: listener.key, hostname }));
     });
   }
 

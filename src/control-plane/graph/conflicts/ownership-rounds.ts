@@ -1,6 +1,6 @@
 import type { ListDifference } from '../../../shared/util/collections/differences.js';
 import { reuseMap } from '../memory/reuse-map.js';
-import type { HostRefusal, RouteNode } from '../nodes/route.js';
+import type { HostRefusal, ListenerHost, RouteNode } from '../nodes/route.js';
 import { HostOwnership, type SharedListeners } from './host-ownership.js';
 import type { ServedUses } from './host-ranks.js';
 import type { HostRecord } from './host-record.js';
@@ -50,6 +50,10 @@ export class OwnershipRounds {
       this.#lost = lost;
       return routes.map(({ key }) => key);
     }
+  }
+
+  hiddenOf(route: RouteNode): readonly ListenerHost[] {
+    return this.#rounds.at(-1)?.hiddenOf(route) ?? [];
   }
 
   /** The hostnames that a route does not get. They include all of its hostnames on a listener that has lost its own. */

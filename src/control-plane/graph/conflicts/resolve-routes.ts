@@ -142,10 +142,8 @@ export class RouteResolver {
       ? challenges.refusalsOf(route)
       : this.#ownership.refusalsOf(route);
     const refusals = [...ofOwners, ...this.#mixed.refusalsOf(route)];
-    const own = refusals.length === 0 ? NONE : shareStructure(before?.refusals, refusals);
-    return before?.route === route && before.refusals === own
-      ? before
-      : shareStructure(before, resolveRoute(route, own));
+    const own = refusals.length === 0 ? NONE : refusals;
+    return shareStructure(before, resolveRoute(route, own, this.#ownership.hiddenOf(route)));
   }
 
   #mergeVerdicts(ofListeners: ReadonlyMap<string, Verdict>): ReadonlyMap<string, Verdict> {

@@ -50,11 +50,14 @@ export interface RouteBase extends Aged, WithIgnoredFields {
   readonly parents: readonly ParentNode[];
 }
 
-/** A hostname that a route does not get on a listener. */
-export interface HostRefusal {
+export interface ListenerHost {
   /** Key of the listener. */
   readonly listener: string;
   readonly hostname: string;
+}
+
+/** A hostname that a route does not get on a listener. */
+export interface HostRefusal extends ListenerHost {
   readonly reason: 'HostnameConflict' | 'NotAllowedByListeners' | 'NotGranted' | 'RouteConflict';
   readonly message: string;
   readonly problem?: ProblemId;
@@ -77,12 +80,19 @@ interface ResolvedParent {
   readonly attached: readonly AttachedListener[];
 }
 
-export function resolveRoute(route: RouteNode, refusals: readonly HostRefusal[]): ResolvedRoute {
-  return {
-    route,
-    parents: route.parents.map((parent) => resolveParent(parent, verdictAt(parent, route.rules), refusals)),
-    refusals,
-  };
+/** @param hidden the hostnames that a more specific listener gets. The route stays attached and accepted without them. */
+export function resolveRoute(
+  route: RouteNode,
+  refusals: readonly HostRefusal[],
+  hidden: readonly ListenerHost[],
+): ResolvedRoute {
+  const parents = route.parents.map((parent) => {
+    const resolved = resolveParent(parent, verdictAt(parent, route.rules), refusals);
+    return hidden.length === 0
+      ? resolved
+      : { ...resolved, attached: withoutHosts(hidden, resolved.attached) };
+  });
+  return { route, parents, refusals };
 }
 
 function verdictAt({ allowsFilters }: ParentNode, rules: RulesVerdict): RulesVerdict {
@@ -110,12 +120,19 @@ function withoutRefused(
   refusals: readonly HostRefusal[],
 ): readonly AttachedListener[] {
   if (refusals.length === 0) return attached;
-  return attached.flatMap(({ listener, hostnames }) => {
-    const kept = hostnames.filter(
-      (hostname) => !refusals.some((one) => one.listener === listener.key && one.hostname === hostname),
-    );
-    return kept.length > 0 ? [{ listener, hostnames: kept }] : [];
-  });
+  return withoutHosts(refusals, attached).filter(({ hostnames }) => hostnames.length > 0);
+}
+
+export function withoutHosts(
+  hosts: readonly ListenerHost[],
+  attached: readonly AttachedListener[],
+): readonly AttachedListener[] {
+  return attached.map(({ listener, hostnames }) => ({
+    listener,
+    hostnames: hostnames.filter(
+      (hostname) => !hosts.some((one) => one.listener === listener.key && one.hostname === hostname),
+    ),
+  }));
 }
 
 /** The reason that all hosts have in common, else HostnameConflict. */

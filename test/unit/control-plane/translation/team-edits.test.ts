@@ -225,9 +225,14 @@ describe('the edits of a team, without grants', function () {
     const listenerFor = (hostname: string) => listenerSet('cat', { ...http, hostname });
     const route = k8s.httpRoute('cat/web', own, [{}]);
     const named = (namespace: string, value = '/') =>
-      k8s.httpRoute(`${namespace}/named`, gateway, [{ matches: [{ path: { value } }] }], {
-        hostnames: ['b.x.test'],
-      });
+      k8s.httpRoute(
+        `${namespace}/named`,
+        { ...gateway, sectionName: 'http' },
+        [{ matches: [{ path: { value } }] }],
+        {
+          hostnames: ['b.x.test'],
+        },
+      );
     const edits = {
       'a listener for it': [listenerFor('b.x.test')],
       'a listener for it with a route': [listenerFor('b.x.test'), route],
@@ -284,39 +289,91 @@ describe('the edits of a team, without grants', function () {
       expect(last?.request(80, 'b.x.test', '/login').route).to.equal('HTTPRoute/bee/named');
     });
 
-    it('never get its challenges or the paths of its own route, whatever they combine', async () => {
-      const hostname = fc.constantFrom('b.x.test', '*.x.test', '*.test');
+    it('never get its challenges, its own routes or its certificate, whatever they combine', async () => {
+      const https = { name: 'https', port: 443, protocol: 'HTTPS', tls };
+      const passthrough = { name: 'tls', port: 443, protocol: 'TLS', tls: { mode: 'Passthrough' } };
+      const hostname = fc.constantFrom('b.x.test', '*.x.test', '*.x.test', '*.test');
       const ofPath = (value: string) => ({ matches: [{ path: { value } }] });
+      const listeners = fc
+        .uniqueArray(fc.tuple(fc.constantFrom<object>(http, https, passthrough), hostname), {
+          selector: (one) => JSON.stringify(one),
+          minLength: 1,
+          maxLength: 3,
+        })
+        .map((chosen) => chosen.map(([one, name], index) => ({ ...one, name: `l${index}`, hostname: name })));
+      const anySet = listeners.map((one) =>
+        k8s.manifest('ListenerSet', 'cat/web', { parentRef: gateway, listeners: one }),
+      );
       const anyRoute = fc
         .record({
           name: fc.constantFrom('one', 'two', 'three'),
-          parent: fc.constantFrom<object>(gateway, own),
-          host: fc.option(hostname, { freq: 4 }),
-          rule: fc.constantFrom<object>(ofPath('/'), ofPath('/login'), solving, toHttps),
+          parent: fc.constantFrom<object>(
+            ...[undefined, 'http', 'https'].map((sectionName) => ({ ...gateway, sectionName })),
+            ...[undefined, 'l0', 'l1'].map((sectionName) => ({ ...own, sectionName })),
+          ),
+          host: fc.option(fc.oneof(fc.constant('b.x.test'), hostname), { freq: 5 }),
+          rule: fc.constantFrom<object | undefined>(
+            ofPath('/'),
+            ofPath('/login'),
+            solving,
+            toHttps,
+            undefined,
+          ),
         })
         .map(({ name, parent, host, rule }) =>
-          k8s.httpRoute(
-            `cat/${rule === toHttps ? 'redirect' : name}`,
-            parent,
-            [rule],
-            host ? { hostnames: [host] } : {},
-          ),
+          k8s.manifest(rule ? 'HTTPRoute' : 'TLSRoute', `cat/${rule === toHttps ? 'redirect' : name}`, {
+            parentRefs: [parent],
+            hostnames: host ? [host] : rule ? undefined : ['b.x.test'],
+            rules: [rule ?? k8s.ruleTo('web')],
+          }),
         );
-      const anyEdits = fc.array(fc.oneof(hostname.map(listenerFor), anyRoute, anyRoute), {
-        minLength: 2,
-        maxLength: 6,
+      const platforms = fc.constantFrom<readonly object[]>(
+        [https],
+        [https, { ...https, name: 'wildcard', hostname: '*.x.test' }],
+        [
+          { ...passthrough, name: 'https' },
+          { ...https, name: 'wildcard', hostname: '*.x.test' },
+        ],
+      );
+      const setups = fc.record({
+        secure: platforms,
+        hasOwnListener: fc.boolean(),
+        hasRoute: fc.boolean(),
+        issuer: fc.constantFrom('infra', 'bee'),
+        objects: fc.array(fc.oneof(anySet, anyRoute, anyRoute), { minLength: 2, maxLength: 6 }),
       });
       await fc.assert(
-        fc.property(fc.boolean(), fc.constantFrom('infra', 'bee'), anyEdits, (hasRoute, issuer, objects) => {
+        fc.property(setups, ({ secure, hasOwnListener, hasRoute, issuer, objects }) => {
           const cluster = new Cluster();
-          cluster.apply([...base, ...site, ...(hasRoute ? [named('bee')] : [])]);
+          const ofGateway = [http, ...secure].map((one) => ({ ...one, allowedRoutes: all }));
+          const sectionName = secure.length > 1 ? 'wildcard' : 'https';
+          const atGateway = k8s.httpRoute('bee/web', { ...gateway, sectionName }, [{}], {
+            hostnames: ['b.x.test'],
+          });
+          const before = cluster
+            .apply([
+              k8s.gatewayClass(),
+              k8s.gateway('infra/gw', ofGateway, { allowedListeners: all }),
+              k8s.httpRoute('infra/to-https', { name: 'gw', sectionName: 'http' }, [toHttps]),
+              ...['infra', 'cat'].map(certificateOf),
+              ...(hasOwnListener && secure.length === 1 ? site : [atGateway]),
+              ...(hasRoute ? [named('bee')] : []),
+            ])
+            .at(-1)
+            ?.request(443, 'b.x.test');
+          expect(before?.route).to.equal('HTTPRoute/bee/web');
           for (const object of objects)
             for (const { request } of cluster.apply([object])) {
+              expect(request(443, 'b.x.test')).to.deep.equal(before);
               expect(request(80, 'b.x.test', challenge).route ?? '').not.to.match(/cat\/(?!redirect)/);
               if (hasRoute) expect(request(80, 'b.x.test', '/login').route).to.equal('HTTPRoute/bee/named');
             }
           const last = cluster.apply([solverOf(issuer)]).at(-1);
           expect(last?.request(80, 'b.x.test', challenge).route).to.equal(`HTTPRoute/${issuer}/solver`);
+          if (last)
+            expect(printCase(last.translation)).to.equal(
+              printCase(createTranslator(testSettings(), fakeLibraries())(last.input)),
+            );
         }),
         { numRuns: RUNS * 5 },
       );
