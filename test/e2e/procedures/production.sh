@@ -27,7 +27,7 @@ turn_on_grants() {
   local heading='Turn on grants in an installation in use' write run
   write=$(printed docs/guides/onboard-a-team.md "$heading")
   run=$(printed docs/guides/onboard-a-team.md "$heading" sh 2)
-  printed docs/guides/onboard-a-team.md "$heading" yaml | add-lines
+  printed docs/guides/onboard-a-team.md '1. Prepare the cluster' yaml | sed s/block/detect/ | add-lines
   apply_change
   rolled-out
   (cd "$STATE" && eval "$write" && eval "$run")
