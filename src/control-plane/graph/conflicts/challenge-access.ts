@@ -112,7 +112,7 @@ export class ChallengeAccess {
 }
 
 /**
- * The namespaces that could get a certificate for the hostname anyway: those that serve it over HTTP, those that serve it
+ * The namespaces that could get a certificate for the hostname anyway: those that serve it over HTTP and their Gateways', those that serve it
  * over HTTPS behind a redirect, and those that hold the certificates of their HTTPS listeners.
  *
  * @param levels the holders of the hostname and of each wildcard above it, most specific first
@@ -148,7 +148,8 @@ function trustedNamespaces(
     .flatMap(({ listener }) =>
       trusted.has(listener.owner.namespace) ? certificateNamespaces(listener, hostname) : [],
     );
-  return new Set([...trusted, ...certificates]);
+  const gateways = http.map(({ listener }) => parseNamespacedName(listener.gateway).namespace);
+  return new Set([...trusted, ...certificates, ...gateways]);
 }
 
 /** A namespace that has only a path, or a broader wildcard, does not decide who gets certificates for a host. */
@@ -159,8 +160,7 @@ function speaksFor({ listener, route }: Holder, owners: readonly string[] | unde
 }
 
 function namespacesOf({ listener, route }: Holder): readonly string[] {
-  const ofListener = [listener.owner.namespace, parseNamespacedName(listener.gateway).namespace];
-  return [...ofListener, ...(route ? [route.namespace, ...(route.solverNamespaces ?? [])] : [])];
+  return [listener.owner.namespace, ...(route ? [route.namespace, ...(route.solverNamespaces ?? [])] : [])];
 }
 
 function indexHolders({ routes, resolution, ownership }: ChallengeInput): Index {

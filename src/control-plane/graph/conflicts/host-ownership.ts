@@ -45,20 +45,24 @@ class Isolation {
     this.#nodes.delete(listener.key);
   }
 
-  /** Whether the listener serves the route for some host of `hostname`, rather than being fully shadowed by another. */
-  serves({ listener, crossNamespacePaths }: SharedListener, route: RouteNode, hostname: string): boolean {
-    const hides = (other: ListenerNode | undefined): boolean => {
-      if (!other) return false;
-      // A TLS connection goes to the route for its server name, even below the wildcard of another listener.
-      if (carriesStreams(listener) && other.hostname !== hostname) return isAttached(route, other);
-      return crossNamespacePaths || !isOfOtherTeam(other, route, listener);
-    };
+  /**
+   * The hostname of the listener under which a route serves `hostname`. Undefined if a more specific listener hides it. A TLS
+   * connection goes to the route for its server name even below the wildcard of another listener.
+   */
+  scopeOf(
+    { listener, crossNamespacePaths }: SharedListener,
+    route: RouteNode,
+    hostname: string,
+  ): string | undefined {
     const chain = hostnameChain(hostname);
-    return !chain
+    const closer = chain
       .slice(0, chain.indexOf(listener.hostname))
-      .some((one) =>
-        [...this.#listeners.of(portKeyOf(listener, one))].some((key) => hides(this.#nodes.get(key))),
-      );
+      .flatMap((one) => [...this.#listeners.of(portKeyOf(listener, one))])
+      .flatMap((key) => this.#nodes.get(key) ?? [])
+      .filter((other) => crossNamespacePaths || !isOfOtherTeam(other, route, listener));
+    const hides = (other: ListenerNode): boolean =>
+      !carriesStreams(listener) || other.hostname === hostname || isAttached(route, other);
+    return closer.some(hides) ? undefined : (closer[0] ?? listener).hostname;
   }
 
   /** The keys of the listeners on the same Gateway and port whose hostname covers that of this one. It may shadow them. */
@@ -183,12 +187,13 @@ export class HostOwnership {
 
   /** The hostnames that a more specific listener gets instead. The route makes no claim to them, so nothing may serve them. */
   hiddenOf(route: RouteNode): readonly ListenerHost[] {
-    return collect(attachmentsOf(route), ({ listener, hostnames, owned }) => {
-      const member = owned ? undefined : this.#listeners.get(listener.key);
-      const hidden = hostnames.filter(
-        (hostname) => member && !this.#isolation.serves(member, route, hostname),
-      );
-      return hidden.map((hostname) => ({ listener: listener.key, hostname }));
+    return collect(attachmentsOf(route), ({ listener, hostnames }) => {
+      const member = this.#listeners.get(listener.key);
+      // Grants decide about every route, wherever it is attached.
+      if (!member || isBlocking(listener)) return [];
+      return hostnames
+        .filter((hostname) => this.#isolation.scopeOf(member, route, hostname) === undefined)
+        .map((hostname) => ({ listener: listener.key, hostname }));
     });
   }
 
@@ -306,13 +311,16 @@ const GRANTED = { isGranted: true, yields: true, needsTrust: false } as const;
 function claimsOf(route: RouteNode, listeners: SharedListeners, isolation: Isolation): readonly Claim[] {
   const wanted = attachmentsOf(route).flatMap(({ listener, hostnames, owned }) => {
     const member = listeners.get(listener.key);
-    // A hostname that a more specific listener of the Gateway covers is never served here, so it is not claimed.
-    const served =
-      owned ?? hostnames.filter((hostname) => member && isolation.serves(member, route, hostname));
-    return member ? served.map((hostname) => ({ member, hostname, isGranted: owned !== undefined })) : [];
+    if (!member) return [];
+    return (owned ?? hostnames).flatMap((hostname) => {
+      const delegatedBelow = owned ? listener.hostname : isolation.scopeOf(member, route, hostname);
+      return delegatedBelow === undefined
+        ? []
+        : { member, hostname, delegatedBelow, isGranted: owned !== undefined };
+    });
   });
-  return wanted.map(({ member, hostname, isGranted }, position) => {
-    const claim = claimOfRoute(route, { hostname, position }, member);
+  return wanted.map(({ member, hostname, delegatedBelow, isGranted }, position) => {
+    const claim = claimOfRoute(route, { hostname, delegatedBelow, position }, member);
     return isGranted ? { ...claim, ...GRANTED } : claim;
   });
 }
@@ -377,7 +385,7 @@ function resistsGrants(listener: ListenerNode): boolean {
 
 function claimOfRoute(
   route: RouteNode,
-  { hostname, position }: Pick<Claim, 'hostname' | 'position'>,
+  { hostname, delegatedBelow, position }: Pick<Claim, 'hostname' | 'delegatedBelow' | 'position'>,
   { listener, address, crossNamespacePaths }: SharedListener,
 ): Claim {
   const isSolver = servesChallenges(route);
@@ -396,7 +404,7 @@ function claimOfRoute(
     yields: route.wildcardKind !== undefined,
     gatewayNamespace: gatewayNamespaceOf(listener),
     routeNamespace: route.namespace,
-    delegatedBelow: listener.hostname,
+    delegatedBelow,
     mayShare: crossNamespacePaths || isGuest,
     trusts:
       listener.port === HTTPS_PORT

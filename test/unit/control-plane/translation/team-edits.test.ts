@@ -379,6 +379,23 @@ describe('the edits of a team, without grants', function () {
       );
     });
 
+    it("pass TLS through for an unused name below the wildcard of the Gateway's HTTPS listener", () => {
+      const listeners = [
+        { name: 'https', port: 443, protocol: 'HTTPS', hostname: '*.x.test', tls, allowedRoutes: all },
+        { name: 'tls', port: 443, protocol: 'TLS', tls: { mode: 'Passthrough' }, allowedRoutes: all },
+      ];
+      const cluster = new Cluster();
+      cluster.apply([
+        k8s.gatewayClass(),
+        certificateOf('infra'),
+        k8s.gateway('infra/gw', listeners),
+        k8s.httpRoute('bee/web', gateway, [{}]),
+      ]);
+      const spec = { parentRefs: [gateway], hostnames: ['db.x.test'], rules: [k8s.ruleTo('web')] };
+      const last = cluster.apply([k8s.manifest('TLSRoute', 'cat/db', spec)]).at(-1);
+      expect(last?.request(443, 'db.x.test').route).to.equal('TLSRoute/cat/db');
+    });
+
     it('get the other names below a wildcard listener', () => {
       const cluster = new Cluster();
       cluster.apply([...base, ...site]);
