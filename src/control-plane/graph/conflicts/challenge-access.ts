@@ -105,9 +105,7 @@ export class ChallengeAccess {
     const levels = hostnameChain(hostname).map((name) =>
       (holders.get(`${address} ${name}`) ?? []).filter((holder) => speaksFor(holder, owners)),
     );
-    return trustedNamespaces(levels, hostname, listener.protocol === 'http' ? listener.port : HTTP_PORT).has(
-      namespace,
-    );
+    return trustedNamespaces(levels, hostname, listener).has(namespace);
   }
 }
 
@@ -120,8 +118,9 @@ export class ChallengeAccess {
 function trustedNamespaces(
   levels: readonly (readonly Holder[])[],
   hostname: string,
-  port: number,
+  ofSolver: ListenerNode,
 ): ReadonlySet<string> {
+  const port = ofSolver.protocol === 'http' ? ofSolver.port : HTTP_PORT;
   // A listener or route without a hostname can be created by anyone, so it owns nothing.
   const named = levels.slice(0, -1);
   const mostSpecific = (test: (holder: Holder) => boolean): readonly Holder[] =>
@@ -148,8 +147,10 @@ function trustedNamespaces(
     .flatMap(({ listener }) =>
       trusted.has(listener.owner.namespace) ? certificateNamespaces(listener, hostname) : [],
     );
-  const gateways = http.map(({ listener }) => parseNamespacedName(listener.gateway).namespace);
-  return new Set([...trusted, ...certificates, ...gateways]);
+  // At the Gateway's own listener, its solver would not get the requests for a ListenerSet's host.
+  if (http.some(({ listener }) => listener.key === ofSolver.key))
+    trusted.add(parseNamespacedName(ofSolver.gateway).namespace);
+  return new Set([...trusted, ...certificates]);
 }
 
 /** A namespace that has only a path, or a broader wildcard, does not decide who gets certificates for a host. */

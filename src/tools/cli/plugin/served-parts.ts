@@ -4,6 +4,7 @@
  */
 import { describeObjectKey, parseObjectKey } from '../../../shared/formats/object-keys.js';
 import { isImplied } from '../../../control-plane/apis/ingress/implied-names.js';
+import { hostnameChain } from '../../../control-plane/graph/references/hostname.js';
 import type { HttpRule, WeightedBackend } from '../../../shared/ir/http.js';
 import type { Listener, Server } from '../../../shared/ir/listener.js';
 import type { ProxyConfiguration } from '../../../shared/ir/proxy-configuration.js';
@@ -50,10 +51,15 @@ export function servedParts(configuration: ProxyConfiguration): readonly ServedP
       const name = isIngress ? `path ${pathOf(rule)}` : `rule ${rule.index}`;
       return withRefusals(subjectOf(key), `${name} for ${place}`, refusalsOf(rule));
     });
-  const ofApplication = ({ application, hostname }: Server, socket: string): readonly ServedPart[] => {
+  const ofApplication = (
+    { application, hostname }: Server,
+    socket: string,
+    servers: ReadonlySet<string>,
+  ): readonly ServedPart[] => {
     if (application.type === 'http')
       return application.virtualHosts
         .flatMap((key) => hosts.get(key) ?? [])
+        .filter((host) => hostnameChain(host.hostname).find((name) => servers.has(name)) === hostname)
         .flatMap((host) =>
           host.routes.flatMap((key) => ofRoute(key, `${host.hostname || '*'} on ${socket}`)),
         );
@@ -66,9 +72,11 @@ export function servedParts(configuration: ProxyConfiguration): readonly ServedP
 
   return configuration.listeners.flatMap((listener) => {
     const socket = describeSocket(listener);
+    // Only the most specific server gets a host, even if a broader one lists it too.
+    const servers = new Set(listener.servers.map(({ hostname }) => hostname));
     return listener.servers.flatMap((server) => [
       ...ofListeners(server, socket),
-      ...ofApplication(server, socket),
+      ...ofApplication(server, socket, servers),
     ]);
   });
 }
