@@ -57,6 +57,7 @@ export function engineModule(options$: BehaviorSubject<Options>): ContainerModul
           });
           // A counter that first appears at 1 has no increase for Prometheus.
           metrics.increment('workerRestarts', {}, 0);
+          metrics.declareCounter('routeFailovers');
           metrics.followObjects((label, value) => servedLabels(pool.configuration)[label]().has(value));
           registerTraffic(metrics.registry, pool);
           registerCaches(metrics.registry, () => pool.caches());

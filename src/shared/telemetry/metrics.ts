@@ -37,9 +37,13 @@ export class PrometheusMetrics implements Metrics {
     this.#isServed = isServed;
   }
 
+  /** Lists a counter in the scrape before it has a series. */
+  declareCounter(metric: MetricName): Counter {
+    return this.#get(this.#counters, metric, (options) => new Counter(options));
+  }
+
   increment(metric: MetricName, labels: Labels = {}, amount = 1): void {
-    const counter = this.#get(this.#counters, metric, (options) => new Counter(options));
-    counter.inc(this.#admit(metric, labels), amount);
+    this.declareCounter(metric).inc(this.#admit(metric, labels), amount);
   }
 
   set(metric: MetricName, value: number, labels: Labels = {}): void {

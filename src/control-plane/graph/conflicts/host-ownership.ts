@@ -383,16 +383,20 @@ function resistsGrants(listener: ListenerNode): boolean {
   );
 }
 
+function servesAsGuest(route: RouteNode, listener: ListenerNode): boolean {
+  return (
+    route.wildcardKind === 'pattern' ||
+    (route.namespace === listener.owner.namespace && servesChallenges(route)) ||
+    (isBlocking(listener) && servesTeams(route, listener))
+  );
+}
+
 function claimOfRoute(
   route: RouteNode,
   { hostname, delegatedBelow, position }: Pick<Claim, 'hostname' | 'delegatedBelow' | 'position'>,
   { listener, address, crossNamespacePaths }: SharedListener,
 ): Claim {
-  const isSolver = servesChallenges(route);
-  const isGuest =
-    route.wildcardKind === 'pattern' ||
-    (route.namespace === listener.owner.namespace && isSolver) ||
-    (isBlocking(listener) && servesTeams(route, listener));
+  const isGuest = servesAsGuest(route, listener);
   return {
     namespace: route.namespace,
     role: 'route',
@@ -400,7 +404,7 @@ function claimOfRoute(
     address,
     hostname,
     isGuest,
-    isSolver,
+    isSolver: servesChallenges(route),
     yields: route.wildcardKind !== undefined,
     gatewayNamespace: gatewayNamespaceOf(listener),
     routeNamespace: route.namespace,

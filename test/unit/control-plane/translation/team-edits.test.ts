@@ -368,12 +368,12 @@ describe('the edits of a team, without grants', function () {
               expect(request(80, 'b.x.test', challenge).route ?? '').not.to.match(/cat\/(?!redirect)/);
               if (hasRoute) expect(request(80, 'b.x.test', '/login').route).to.equal('HTTPRoute/bee/named');
             }
-          const last = cluster.apply([solverOf(issuer)]).at(-1);
-          expect(last?.request(80, 'b.x.test', challenge).route).to.equal(`HTTPRoute/${issuer}/solver`);
-          if (last)
-            expect(printCase(last.translation)).to.equal(
-              printCase(createTranslator(testSettings(), fakeLibraries())(last.input)),
+          for (const { request, translation, input } of cluster.apply([solverOf(issuer)])) {
+            expect(request(80, 'b.x.test', challenge).route).to.equal(`HTTPRoute/${issuer}/solver`);
+            expect(printCase(translation)).to.equal(
+              printCase(createTranslator(testSettings(), fakeLibraries())(input)),
             );
+          }
         }),
         { numRuns: RUNS * 5 },
       );

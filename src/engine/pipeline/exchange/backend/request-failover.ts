@@ -128,10 +128,13 @@ export class RequestFailover implements FailoverState {
     const usable = order.choose(own, demand);
     // A stale response comes before a backend that is known to be failing.
     if (usable || !isLastResort || this.#exchange.tap?.hasFallback === true) return usable;
-    const untried = order.lastResort(own, demand);
-    if (untried || !this.#mayReturn || !this.#rule.retry) return untried;
-    // A backend that refused the connection may have restarted during the backoff.
-    return order.lastResort(own, { ...demand, failed: [current] });
+    return order.lastResort(own, demand) ?? this.#triedBefore(own, current);
+  }
+
+  /** A backend that refused the connection may have restarted during the backoff of a retry. */
+  #triedBefore(own: BackendEntry, current: BackendEntry): BackendEntry | undefined {
+    if (!this.#mayReturn || !this.#rule.retry) return undefined;
+    return this.#failover.order.lastResort(own, { ...this.#demand, failed: [current] });
   }
 
   lookForStale(failure: Failure): BackendEntry | undefined {
