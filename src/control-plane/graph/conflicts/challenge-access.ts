@@ -110,8 +110,8 @@ export class ChallengeAccess {
 }
 
 /**
- * The namespaces that could get a certificate for the hostname anyway: those that serve it over HTTP and their Gateways', those that serve it
- * over HTTPS behind a redirect, and those that hold the certificates of their HTTPS listeners.
+ * The namespaces that could get a certificate for the hostname anyway: those that serve it over HTTP, that of their Gateway,
+ * those that serve it over HTTPS behind a redirect, and those that hold the certificates of their HTTPS listeners.
  *
  * @param levels the holders of the hostname and of each wildcard above it, most specific first
  */
