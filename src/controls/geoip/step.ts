@@ -5,6 +5,7 @@ import { directivesOf } from '../../engine/pipeline/exchange/caching/cache-direc
 import { CONTINUE, RESPONDED, type StepOutcome } from '../../engine/pipeline/exchange/steps/step-outcome.js';
 import type { LimitExchange, StepExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { removeEverySpelling } from '../../engine/pipeline/exchange/message/field-spellings.js';
+import type { CheckedConnection } from '../../engine/pipeline/exchange/connection-record.js';
 import { describeLocation, type GeoControl, locationFilterOf } from './config.js';
 
 /** Allows or denies requests and connections by the client's country and autonomous system. */
@@ -35,11 +36,12 @@ class GeoGuard implements CompiledControl {
     return RESPONDED;
   }
 
-  allowsAddress(address: string, route: string): boolean | undefined {
+  allowsAddress(address: string, connection: CheckedConnection): boolean | undefined {
     this.#denials.countConnection();
     const verdict = this.#judge({ address });
     if (verdict.isAllowed) return true;
-    if (!this.#denials.refusesClient(route, address, describeLocation(this.#control, verdict))) return true;
+    if (!this.#denials.refusesConnection(connection, address, describeLocation(this.#control, verdict)))
+      return true;
     return 'lacks' in verdict ? undefined : false;
   }
 }

@@ -3,6 +3,7 @@ import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/
 import { DenialRecorder } from '../../engine/pipeline/access/denial-recorder.js';
 import { CONTINUE, RESPONDED, type StepOutcome } from '../../engine/pipeline/exchange/steps/step-outcome.js';
 import type { LimitExchange, StepExchange } from '../../engine/pipeline/exchange/exchange.js';
+import type { CheckedConnection } from '../../engine/pipeline/exchange/connection-record.js';
 import { addressFilterOf, closureOf, type IpAcl } from './config.js';
 
 /** Allows or denies requests and connections by IP address. */
@@ -38,9 +39,9 @@ export class AddressGuard implements CompiledControl {
     return RESPONDED;
   }
 
-  allowsAddress(address: string, route: string): boolean {
+  allowsAddress(address: string, connection: CheckedConnection): boolean {
     this.#denials?.countConnection();
-    return this.#allows(address) || this.#denials?.refusesClient(route, address) === false;
+    return this.#allows(address) || this.#denials?.refusesConnection(connection, address) === false;
   }
 
   #addressOf({ context, client }: StepExchange): string {

@@ -18,8 +18,8 @@ export type ForwardedBytes = Float64Array;
  * until it is accepted.
  */
 export abstract class Forwarder implements ConnectionHandler {
-  /** The number of chunks received. A change indicates activity. */
-  chunks = 0;
+  /** The bytes read from this connection and passed on. */
+  forwarded = 0;
   readonly #bytes: ForwardedBytes;
   readonly #direction: Direction;
   #to: Connection | undefined;
@@ -54,7 +54,7 @@ export abstract class Forwarder implements ConnectionHandler {
   }
 
   #count(length: number): void {
-    this.chunks++;
+    this.forwarded += length;
     this.#bytes[this.#direction] = (this.#bytes[this.#direction] ?? 0) + length;
   }
 

@@ -6,6 +6,8 @@ export interface CausePeer {
   /** `Listener.key`. Absent for a backend. */
   readonly listener?: string | undefined;
   readonly remoteAddress?: string | undefined;
+  /** The peer is a client of a TCP, TLS or UDP route, which `tail` shows by its `ConnectionRecord` instead. */
+  readonly isRelayed?: boolean | undefined;
 }
 
 export type CauseListener = (cause: CauseId, peer: CausePeer | undefined, detail: string) => void;
@@ -23,7 +25,10 @@ let skipsRoutine = false;
 export function reportCause(cause: CauseId, peer?: CausePeer, detail = ''): void {
   if (skipsRoutine && CAUSES[cause].isRoutine) return;
   const remoteAddress = peer?.remoteAddress && withoutMapping(peer.remoteAddress);
-  const reported = remoteAddress === peer?.remoteAddress ? peer : { listener: peer?.listener, remoteAddress };
+  const reported =
+    remoteAddress === peer?.remoteAddress
+      ? peer
+      : { listener: peer?.listener, remoteAddress, ...(peer?.isRelayed && { isRelayed: true }) };
   for (const listener of listeners) listener(cause, reported, detail);
 }
 

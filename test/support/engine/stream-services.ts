@@ -1,5 +1,6 @@
 import { COUNTERS_LENGTH } from '../../../src/shared/telemetry/engine-counters.js';
 import { TimerWheel } from '../../../src/engine/base/time/timer-wheel.js';
+import type { ConnectionRecord } from '../../../src/engine/pipeline/exchange/connection-record.js';
 import type { RelayServices } from '../../../src/engine/protocols/l4/relay-services.js';
 import { StreamUpstreams } from '../../../src/engine/backends/upstream/stream-upstreams.js';
 import { BufferPool } from '../../../src/engine/transport/buffer-pool.js';
@@ -25,6 +26,12 @@ export class StreamServices implements RelayServices {
       this.closed++;
     },
     bytes: (): Float64Array => this.cells,
+  };
+  readonly records: ConnectionRecord[] = [];
+  readonly observer = {
+    onConnectionEnd: (record: ConnectionRecord): void => {
+      this.records.push(record);
+    },
   };
   readonly upstreams = new StreamUpstreams(new SecureContexts());
 

@@ -30,9 +30,10 @@ describe('a GeoIP control without its database', () => {
       undefined as never,
       undefined as never,
     );
-    expect(['10.0.0.1', '11.0.0.1'].map((address) => guard.allowsAddress?.(address, ''))).to.deep.equal([
-      true,
-      undefined,
-    ]);
+    expect(
+      ['10.0.0.1', '11.0.0.1'].map((address) =>
+        guard.allowsAddress?.(address, { client: address, route: '', wouldDeny: undefined }),
+      ),
+    ).to.deep.equal([true, undefined]);
   });
 });

@@ -1,3 +1,4 @@
+import type { CheckedConnection } from '../exchange/connection-record.js';
 import type { IdentityFields } from '../exchange/message/identity-fields.js';
 import type { AccessControl } from '../../../shared/ir/access-control.js';
 import type { Revealed } from '../../../shared/util/revealed.js';
@@ -54,7 +55,7 @@ export interface CompiledControl {
    * Whether the control allows a TCP or TLS connection or a UDP session from this address. Undefined if that cannot
    * be determined.
    */
-  allowsAddress?(address: string, route: string): boolean | undefined;
+  allowsAddress?(address: string, connection: CheckedConnection): boolean | undefined;
   /**
    * Called once all controls have allowed the request. Removes data that the control needed and the backend must not
    * see.

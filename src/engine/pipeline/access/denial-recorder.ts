@@ -3,6 +3,7 @@ import { hash } from 'node:crypto';
 
 import { type DetectableControl, isDetecting, LEADING_SIZE, originOf } from '../../../shared/ir/denials.js';
 import { type LeadingCount, LeadingCounts } from '../../../shared/util/collections/leading-counts.js';
+import type { CheckedConnection } from '../exchange/connection-record.js';
 import type { LimitExchange, StepExchange } from '../exchange/exchange.js';
 
 /** What one control of one worker has seen since its last batch. */
@@ -82,11 +83,16 @@ export class DenialRecorder {
       if (labels.includes(this.#label)) return false;
       labels.push(this.#label);
     }
-    return this.refusesClient(exchange.rule?.route ?? '', address, key);
+    return this.#refusesClient(exchange.rule?.route ?? '', address, key);
   }
 
   /** The same for a connection or UDP session. */
-  refusesClient(route: string, address: string, key?: string): boolean {
+  refusesConnection(connection: CheckedConnection, address: string, key?: string): boolean {
+    if (this.isDetecting) (connection.wouldDeny ??= []).push(this.#label);
+    return this.#refusesClient(connection.route ?? '', address, key);
+  }
+
+  #refusesClient(route: string, address: string, key?: string): boolean {
     const { routes, clients, keys } = this.#batch();
     routes.set(route, (routes.get(route) ?? 0) + 1);
     if (!this.isDetecting) return true;

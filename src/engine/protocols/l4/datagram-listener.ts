@@ -8,7 +8,7 @@
  * Each worker has its own socket (`reusePort`). The kernel selects the socket by a hash of both addresses and
  * ports, so the datagrams of a client reach the same worker while the set of workers is unchanged.
  */
-import { type CausePeer, reportCause } from '../../../shared/causes/report-cause.js';
+import type { CauseId } from '../../../shared/causes/causes.js';
 import { withoutMapping } from '../../../shared/formats/network/canonical-address.js';
 import { isUnavailable } from '../../pipeline/exchange/backend/upstream.js';
 import type { Listener, ListenerSettings } from '../../../shared/ir/listener.js';
@@ -19,10 +19,14 @@ import type {
 } from '../../transport/datagrams/datagram-socket.js';
 import { RECEIVED, SENT } from '../../transport/forwarder.js';
 import type { TransportError } from '../../transport/transport.js';
+import { ConnectionRecorder } from './connection-recorder.js';
 import { EvictionOrder } from './datagram-eviction.js';
 import type { RelayServices } from './relay-services.js';
 import type { StreamDestination } from './stream-destination.js';
 import { DatagramSession } from './datagram-session.js';
+
+/** A refused client has no session, so each of its datagrams would get a record. This limits them for each socket. */
+const REFUSAL_RECORDS_PER_SECOND = 10;
 
 /** The current configuration of a listener. */
 export interface DatagramRuntime {
@@ -33,7 +37,7 @@ export interface DatagramRuntime {
 
 export interface DatagramServices extends Pick<
   RelayServices,
-  'transport' | 'wheel' | 'counts' | 'upstreams' | 'failovers'
+  'transport' | 'wheel' | 'counts' | 'observer' | 'upstreams' | 'failovers'
 > {
   readonly runtime: (listener: string) => DatagramRuntime | undefined;
   readonly reusePort: boolean;
@@ -42,14 +46,18 @@ export interface DatagramServices extends Pick<
 
 export class DatagramListener implements DatagramHandler {
   readonly #listener: string;
+  readonly #local: ConnectionRecorder['local'];
   readonly #services: DatagramServices;
   readonly #socket: DatagramSocket;
   readonly #bytes: Float64Array;
   readonly #sessions = new Map<string, DatagramSession>();
   readonly #order = new EvictionOrder<DatagramSession>();
+  #refusalsSince = -Infinity;
+  #refusals = 0;
 
-  private constructor(listener: string, services: DatagramServices) {
+  private constructor({ key: listener, address, port, publicPort }: Listener, services: DatagramServices) {
     this.#listener = listener;
+    this.#local = { address, port: publicPort ?? port };
     this.#services = services;
     this.#socket = services.transport.createDatagramSocket(this);
     this.#bytes = services.counts.bytes(listener);
@@ -57,7 +65,7 @@ export class DatagramListener implements DatagramHandler {
 
   /** Rejects with the system's code (`EADDRINUSE`, `EACCES`, `EADDRNOTAVAIL`). */
   static async open(listener: Listener, services: DatagramServices): Promise<DatagramListener> {
-    const opened = new DatagramListener(listener.key, services);
+    const opened = new DatagramListener(listener, services);
     await opened.#socket.bind(listener, services.reusePort);
     return opened;
   }
@@ -106,19 +114,19 @@ export class DatagramListener implements DatagramHandler {
     { listener: { settings }, stream: destination }: DatagramRuntime,
   ): DatagramSession | undefined {
     const { transport, wheel, counts, upstreams } = this.#services;
-    // `client` keeps the IPv4-mapped form of the address, because the socket needs that form for replies.
-    const address = withoutMapping(client.address);
-    const peer = { listener: this.#listener, remoteAddress: address };
-    if (isDenied(destination, peer)) return undefined;
+    const recorder = this.#recorderOf(client, destination);
+    if (this.#isDenied(destination, recorder)) return undefined;
+    const address = recorder.client;
     const { upstream, failover } = destination ? destination.choose(address, this.#services) : {};
+    recorder.upstream = upstream;
     const endpoint =
       upstream === undefined ? undefined : upstreams.get(upstream)?.choose(undefined, undefined, { address });
     if (!destination || upstream === undefined || !endpoint || isUnavailable(endpoint)) {
-      reportCause('udp-no-endpoint', peer);
+      this.#refuse(recorder, 'udp-no-endpoint');
       return undefined;
     }
     if (!this.#makeRoom(settings.udpSessionsLimit)) {
-      reportCause('udp-sessions-limit', peer);
+      this.#refuse(recorder, 'udp-sessions-limit');
       return undefined;
     }
     counts.opened(this.#listener);
@@ -126,6 +134,7 @@ export class DatagramListener implements DatagramHandler {
       upstream,
       endpoint,
       destination,
+      recorder,
       failover,
       idleMs: settings.udpIdleTimeoutMs,
       transport,
@@ -135,7 +144,8 @@ export class DatagramListener implements DatagramHandler {
         this.#reply(datagram, client);
       },
       onOver: (ended, cause) => {
-        reportCause(cause, peer);
+        if (hasNeverWorked(ended, cause)) this.#refuse(recorder, cause);
+        else recorder.endWith(cause);
         this.#order.delete(ended);
         this.#sessions.delete(name);
         counts.closed(this.#listener);
@@ -144,6 +154,37 @@ export class DatagramListener implements DatagramHandler {
     if (session.over) return undefined;
     this.#sessions.set(name, session);
     return session;
+  }
+
+  #recorderOf(peer: DatagramPeer, destination: StreamDestination | undefined): ConnectionRecorder {
+    // `peer` keeps the IPv4-mapped form of the address, because the socket needs that form for replies.
+    const client = withoutMapping(peer.address);
+    const local = {
+      address: withoutMapping(peer.localAddress ?? this.#local.address),
+      port: this.#local.port,
+    };
+    return new ConnectionRecorder(
+      this.#services.observer,
+      { protocol: 'UDP', listener: this.#listener, client, local, serverName: '' },
+      destination,
+    );
+  }
+
+  /** Also records the refusal. */
+  #isDenied(destination: StreamDestination | undefined, recorder: ConnectionRecorder): boolean {
+    const denial = destination?.checkAddress?.(recorder);
+    if (denial) this.#refuse(recorder, denial.cause, denial.detail);
+    return denial !== undefined;
+  }
+
+  #refuse(recorder: ConnectionRecorder, cause: CauseId, detail?: string): void {
+    const now = this.#services.wheel.now();
+    if (now - this.#refusalsSince >= 1_000) {
+      this.#refusalsSince = now;
+      this.#refusals = 0;
+    }
+    if (this.#refusals++ < REFUSAL_RECORDS_PER_SECOND) recorder.endWith(cause, detail);
+    else recorder.countOnly(cause, detail);
   }
 
   /** Returns false if all sessions are busy. */
@@ -162,12 +203,7 @@ export class DatagramListener implements DatagramHandler {
   }
 }
 
-/** Also reports the cause. */
-function isDenied(
-  destination: StreamDestination | undefined,
-  peer: CausePeer & { readonly remoteAddress: string },
-): boolean {
-  const denial = destination?.checkAddress?.(peer.remoteAddress);
-  if (denial) reportCause(denial.cause, peer, denial.detail);
-  return denial !== undefined;
+/** Such a session counts as a refusal, because the client's next datagram starts another that fails in the same way. */
+function hasNeverWorked({ received }: DatagramSession, cause: CauseId): boolean {
+  return received === 0 && (cause === 'udp-endpoint-unreachable' || cause === 'udp-no-socket');
 }

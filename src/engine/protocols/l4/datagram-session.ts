@@ -5,6 +5,7 @@ import { Timer, type TimerWheel } from '../../base/time/timer-wheel.js';
 import type { DatagramHandler, DatagramSocket } from '../../transport/datagrams/datagram-socket.js';
 import { isExhaustion } from '../../transport/transport-faults.js';
 import type { Transport, TransportError } from '../../transport/transport.js';
+import type { ConnectionRecorder } from './connection-recorder.js';
 import type { SessionActivity } from './datagram-eviction.js';
 import type { StreamDestination } from './stream-destination.js';
 import type { StreamFailover } from './stream-failover.js';
@@ -14,6 +15,7 @@ interface DatagramSessionInit {
   readonly upstream: string;
   readonly endpoint: StreamEndpoint;
   readonly destination: StreamDestination;
+  readonly recorder: ConnectionRecorder;
   readonly failover?: StreamFailover | undefined;
   /** The session ends after this many ms without a datagram in either direction. */
   readonly idleMs: number;
@@ -46,6 +48,7 @@ export class DatagramSession extends Timer implements EndpointUser, DatagramHand
     this.upstream = init.upstream;
     this.destination = init.destination;
     this.#socket = init.transport.createDatagramSocket(this);
+    init.recorder.addAttempt(init.endpoint.endpoint);
     init.endpoint.add(this);
     const fault = this.#socket.connect(init.endpoint.endpoint);
     if (fault) this.onFault(fault);
@@ -58,12 +61,14 @@ export class DatagramSession extends Timer implements EndpointUser, DatagramHand
   send(datagram: Buffer): void {
     if (this.over) return;
     this.sent++;
+    this.#init.recorder.bytesReceived += datagram.length;
     this.#init.wheel.arm(this, this.#init.idleMs);
     if (!this.#socket.send(datagram)) this.#fail();
   }
 
   onDatagram(datagram: Buffer): void {
-    const { wheel, idleMs, endpoint, onReply } = this.#init;
+    const { wheel, idleMs, endpoint, recorder, onReply } = this.#init;
+    recorder.bytesSent += datagram.length;
     wheel.arm(this, idleMs);
     if (this.received++ === 0) {
       endpoint.reachability.succeeded();

@@ -2,6 +2,7 @@ import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import type { Counters } from '../../../shared/telemetry/engine-counters.js';
 import type { TimerWheel } from '../../base/time/timer-wheel.js';
 import type { StreamUpstreams } from '../../backends/upstream/stream-upstreams.js';
+import type { ConnectionObserver } from '../../pipeline/exchange/connection-record.js';
 import type { BufferPool } from '../../transport/buffer-pool.js';
 import type { ForwardedBytes } from '../../transport/forwarder.js';
 import type { Transport } from '../../transport/transport.js';
@@ -25,6 +26,7 @@ export interface RelayServices {
   readonly buffers: BufferPool;
   readonly counters: Counters;
   readonly counts: StreamCounts;
+  readonly observer: ConnectionObserver;
   /** Receives the outcome of each connection attempt. */
   readonly backends?: ConnectionWatch;
   readonly failovers?: { record(route: string, upstream: string): void } | undefined;

@@ -1,6 +1,5 @@
 import { runningMs } from '../../../shared/util/async/running-clock.js';
 import type { CauseId } from '../../../shared/causes/causes.js';
-import { reportCause } from '../../../shared/causes/report-cause.js';
 import * as counter from '../../../shared/telemetry/engine-counters.js';
 import { IdleWatch, type Carrier } from '../../base/time/idle-watch.js';
 import { Timer } from '../../base/time/timer-wheel.js';
@@ -13,6 +12,7 @@ import type { BalancedUpstream } from '../../backends/upstream/balanced-upstream
 import { stalledMsOf } from '../../transport/tcp-info.js';
 import { isLocalFault } from '../../transport/transport-faults.js';
 import type { StreamRefusal } from './address-check.js';
+import type { ConnectionRecorder } from './connection-recorder.js';
 import type { RelayServices } from './relay-services.js';
 import type { StreamFailover } from './stream-failover.js';
 import type { EndpointUser, Membership, StreamEndpoint } from '../../backends/upstream/stream-endpoint.js';
@@ -39,7 +39,7 @@ export interface Arrival {
 }
 
 export interface RelayInit {
-  readonly listener: string;
+  readonly recorder: ConnectionRecorder;
   /** The idle timeout in ms. 0 means none. */
   readonly idleMs: number;
   /** If undefined, the client is rejected. */
@@ -82,7 +82,8 @@ export class Relay extends Timer implements Sender<StreamEndpoint>, RelayOwner, 
     this.#ends = arrival.ends;
     this.#backend = init.upstream;
     this.#attempts = this.#newAttempts();
-    this.#bytes = services.counts.bytes(init.listener);
+    this.#bytes = services.counts.bytes(init.recorder.listener);
+    init.recorder.bytesReceived = arrival.received.length;
     this.#client = new RelaySide(this, {
       bytes: this.#bytes,
       direction: RECEIVED,
@@ -106,7 +107,8 @@ export class Relay extends Timer implements Sender<StreamEndpoint>, RelayOwner, 
 
   /** Resets both connections, because an orderly close might be mistaken for the end of the data. */
   close(cause: CauseId, detail?: string): void {
-    this.#report(cause, detail);
+    // The record does not wait for the sockets to close, because the access log is flushed at once after a shutdown.
+    this.#recorderWithBytes().endWith(cause, detail);
     this.#client.connection.reset();
     if (this.#established) this.#upstream?.connection.reset();
     else this.#upstream?.connection.destroy();
@@ -143,7 +145,7 @@ export class Relay extends Timer implements Sender<StreamEndpoint>, RelayOwner, 
   }
 
   get carried(): number {
-    return this.#client.chunks + (this.#upstream?.chunks ?? 0);
+    return this.#client.forwarded + (this.#upstream?.forwarded ?? 0);
   }
 
   stalledMs(): number {
@@ -161,7 +163,7 @@ export class Relay extends Timer implements Sender<StreamEndpoint>, RelayOwner, 
 
   sideClosed(side: RelaySide, error: TransportError | undefined): void {
     const other = this.#otherOf(side);
-    if (this.#established && error) this.#reportLoss(side, error);
+    if (this.#established ? error : side === this.#client) this.#recordLoss(side, error?.code);
     if (side !== this.#client && !this.#established) this.#connectFailed(error);
     else if (!other || other.closed) this.#finish();
     else if (!this.#established) other.connection.destroy();
@@ -169,8 +171,13 @@ export class Relay extends Timer implements Sender<StreamEndpoint>, RelayOwner, 
     else if (error !== undefined || !side.ended || !other.ended) other.connection.reset();
   }
 
-  #reportLoss(side: RelaySide, { code }: TransportError): void {
-    if (code === 'ETIMEDOUT') this.#report('peer-unreachable', side === this.#client ? '' : 'the backend');
+  /** A connection has failed, or the client has left before the backend accepted. */
+  #recordLoss(side: RelaySide, code: string | undefined): void {
+    const recorder = this.#recorderWithBytes();
+    const isClient = side === this.#client;
+    if (this.#established && code === 'ETIMEDOUT')
+      recorder.endWith('peer-unreachable', isClient ? '' : 'the backend');
+    else recorder.end(isClient ? 'client' : 'upstream', code);
   }
 
   onMembership(membership: Membership): void {
@@ -192,12 +199,18 @@ export class Relay extends Timer implements Sender<StreamEndpoint>, RelayOwner, 
     return connection?.probePeer?.() === false && stalledMsOf(connection) >= UNREACHABLE_MS;
   }
 
-  #report(cause: CauseId, detail?: string): void {
-    reportCause(cause, { listener: this.#init.listener, remoteAddress: this.#ends.source.address }, detail);
+  /** Adds the relayed bytes to the record, which the caller then ends. */
+  #recorderWithBytes(): ConnectionRecorder {
+    const { recorder } = this.#init;
+    if (recorder.isEnded) return recorder;
+    recorder.bytesReceived += this.#client.forwarded;
+    recorder.bytesSent = this.#upstream?.forwarded ?? 0;
+    return recorder;
   }
 
   sendTo(choice: StreamEndpoint): void {
     this.#endpoint = choice;
+    this.#init.recorder.addAttempt(choice.endpoint);
     choice.add(this);
     this.#connectingSince = runningMs();
     choice.reachability.beginConnecting();
@@ -234,6 +247,7 @@ export class Relay extends Timer implements Sender<StreamEndpoint>, RelayOwner, 
   #failOver(isLastResort: boolean): boolean {
     const { failover } = this.#init;
     if (failover?.next(isLastResort) !== true) return false;
+    this.#init.recorder.upstream = failover.upstream;
     this.#backend = this.#services.upstreams.get(failover.upstream ?? '');
     this.#attempts = this.#newAttempts();
     return !this.#attempts.begin(this.#backend);
@@ -251,7 +265,8 @@ export class Relay extends Timer implements Sender<StreamEndpoint>, RelayOwner, 
     this.#leaveEndpoint();
     this.#client.release(buffers);
     this.#upstream?.release(buffers);
-    counts.closed(this.#init.listener);
+    counts.closed(this.#init.recorder.listener);
+    this.#recorderWithBytes().end('complete');
     this.#init.onOver(this);
   }
 

@@ -1,3 +1,4 @@
+import { parseObjectKey } from '../../../shared/formats/object-keys.js';
 import type { WeightedBackend } from '../../../shared/ir/http.js';
 import type { StreamApplication } from '../../../shared/ir/listener.js';
 import { streamPortOf } from '../../../shared/ir/upstream.js';
@@ -23,6 +24,9 @@ export class StreamDestination {
   /** Decides a new connection or session before `next` is called. Undefined if every client is allowed. */
   readonly checkAddress: AddressCheck | undefined;
   readonly hasRoute: boolean;
+  /** The key of the route, and its namespace. */
+  readonly route: string | undefined;
+  readonly namespace: string | undefined;
   readonly #backends: WeightedBackends<WeightedBackend>;
   /** Set if a client keeps the same backend. */
   readonly #table: MaglevTable<NamedBackend> | undefined;
@@ -34,6 +38,8 @@ export class StreamDestination {
     const { route, backends, isByClient = false } = application;
     this.#application = application;
     this.checkAddress = checkAddress;
+    this.route = route;
+    this.namespace = route === undefined ? undefined : parseObjectKey(route).namespace;
     this.hasRoute = route !== undefined || backends.length > 0;
     this.#backends = new WeightedBackends(backends);
     if (isByClient && backends.length > 1) this.#table = new MaglevTable(named(backends));

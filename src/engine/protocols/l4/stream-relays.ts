@@ -9,6 +9,7 @@ import type { Listener } from '../../../shared/ir/listener.js';
 import type { Throttle } from '../../pipeline/exchange/throttle.js';
 import type { Connection } from '../../transport/transport.js';
 import type { StreamRefusal } from './address-check.js';
+import { ConnectionRecorder } from './connection-recorder.js';
 import type { RelayServices } from './relay-services.js';
 import { Relay, type Arrival } from './relay.js';
 import type { StreamDestination } from './stream-destination.js';
@@ -45,10 +46,11 @@ export class StreamRelays {
     destination: StreamDestination | undefined,
     arrival: Arrival,
   ): void {
-    const client = arrival.ends.source.address;
-    const denial = destination?.checkAddress?.(client);
+    const recorder = this.#recorderOf(listener, destination, arrival);
+    const denial = destination?.checkAddress?.(recorder);
     const { upstream: key, failover } =
-      destination && !denial ? destination.choose(client, this.#services) : {};
+      destination && !denial ? destination.choose(recorder.client, this.#services) : {};
+    recorder.upstream = key;
     const namespace = key === undefined ? undefined : parseObjectKey(key).namespace;
     const refusal = denial ?? unmatchedName(destination, arrival) ?? this.#shortageOf(namespace ?? '');
     const upstream = key === undefined ? undefined : this.#services.upstreams.get(key);
@@ -58,12 +60,41 @@ export class StreamRelays {
     const idleMs = settings.streamIdleTimeoutMs;
     const relay = new Relay(
       this.#services,
-      { listener, idleMs, upstream, failover, refusal, onOver },
+      { recorder, idleMs, upstream, failover, refusal, onOver },
       connection,
       arrival,
     );
     this.#relays.set(relay, namespace);
     relay.start();
+  }
+
+  /** Records a connection that its listener closes before it can be relayed. */
+  recordRefusal(
+    listener: string,
+    destination: StreamDestination,
+    arrival: Omit<Arrival, 'received'>,
+    { cause, detail }: StreamRefusal,
+  ): void {
+    this.#recorderOf(listener, destination, arrival).endWith(cause, detail);
+  }
+
+  #recorderOf(
+    listener: string,
+    destination: StreamDestination | undefined,
+    { ends, serverName }: Omit<Arrival, 'received'>,
+  ): ConnectionRecorder {
+    const protocol = serverName === undefined ? 'TCP' : 'TLS';
+    return new ConnectionRecorder(
+      this.#services.observer,
+      {
+        protocol,
+        listener,
+        client: ends.source.address,
+        local: ends.destination,
+        serverName: serverName ?? '',
+      },
+      destination,
+    );
   }
 
   #shortageOf(namespace: string): StreamRefusal | undefined {

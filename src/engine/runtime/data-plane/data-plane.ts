@@ -114,6 +114,7 @@ export class DataPlane {
     });
     this.#streams = new StreamPlane({
       ...shared,
+      observer: this.#observer,
       backends,
       failovers,
       transport,

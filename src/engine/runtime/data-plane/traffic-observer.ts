@@ -1,4 +1,5 @@
 import { type CauseId, CAUSES, type RefusalId } from '../../../shared/causes/causes.js';
+import type { ConnectionObserver, ConnectionRecord } from '../../pipeline/exchange/connection-record.js';
 import type { DownstreamContext } from '../../pipeline/exchange/downstream/downstream.js';
 import type { ExchangeObserver, ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
 import { MESSAGE_CAUSES } from '../../../shared/causes/message-causes.js';
@@ -17,11 +18,12 @@ import type { RuleInfo } from '../../pipeline/exchange/route/rule-info.js';
 import { recordOfRejected } from './rejected-request.js';
 import { CLIENT_CLOSED, countedStatusOf, latencyMsOf, outcomeOf } from './request-outcome.js';
 
-/** Gets one line of the access log for each exchange. */
+/** Gets one line of the access log for each exchange, and for each connection of a TCP, TLS or UDP route. */
 export interface AccessLog {
   readonly needsAttempts?: boolean;
   readonly responseHeaders?: readonly string[] | undefined;
   write(record: ExchangeRecord): void;
+  writeConnection?(record: ConnectionRecord): void;
 }
 
 interface Watches {
@@ -46,7 +48,7 @@ function pairRowOf(
 }
 
 /** Counts every exchange in shared memory, and hands it to the access log when there is one. */
-export class TrafficObserver implements ExchangeObserver {
+export class TrafficObserver implements ExchangeObserver, ConnectionObserver {
   recordsAttempts = false;
   needsRequestIds = false;
   responseHeaders: readonly string[] | undefined = undefined;
@@ -128,11 +130,20 @@ export class TrafficObserver implements ExchangeObserver {
     if (this.#tail.isActive) this.#tail.add(record, status);
   }
 
-  /** Called for everything that `reportCause` reports. A cause with a status is shown as part of its request. */
+  /**
+   * Called for everything that `reportCause` reports. A cause with a status is shown as part of its request, and that of
+   * a relayed connection as part of its record.
+   */
   onCause(cause: CauseId, peer: CausePeer | undefined, detail: string): void {
     this.#counters.countCause(cause);
+    if (peer?.isRelayed) return;
     const { status, isRoutine } = CAUSES[cause];
     if (this.#tail.isActive && status === undefined && !isRoutine) this.#tail.addClose(cause, peer, detail);
+  }
+
+  /** `onCause` has already counted the cause. */
+  onConnectionEnd(record: ConnectionRecord): void {
+    this.#accessLog?.writeConnection?.(record);
   }
 
   onAttemptFailed(record: ExchangeRecord, failure: UpstreamFailure): void {

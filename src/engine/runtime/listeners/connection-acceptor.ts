@@ -11,6 +11,7 @@ import { handshakeOf } from '../../pipeline/exchange/downstream/handshake.js';
 import { Timer, type TimerWheel } from '../../base/time/timer-wheel.js';
 import type { ProxyHeader } from '../../protocols/proxy-protocol/parse-proxy-header.js';
 import { ProxyHeaderReader } from '../../protocols/proxy-protocol/proxy-header-reader.js';
+import type { StreamRefusal } from '../../protocols/l4/address-check.js';
 import type { Arrival } from '../../protocols/l4/relay.js';
 import type { StreamDestination } from '../../protocols/l4/stream-destination.js';
 import type { HostTable } from '../../pipeline/routing/host-table.js';
@@ -64,6 +65,12 @@ export interface RelayServer {
     listener: Pick<Listener, 'key' | 'settings'>,
     destination: StreamDestination | undefined,
     arrival: Arrival,
+  ): void;
+  recordRefusal(
+    listener: string,
+    destination: StreamDestination,
+    arrival: Omit<Arrival, 'received'>,
+    refusal: StreamRefusal,
   ): void;
 }
 
@@ -125,11 +132,12 @@ export class ConnectionAcceptor {
       return;
     }
     const refused = (problem: string, cause?: CauseId): void => {
+      const detail = cause === 'proxy-header-invalid' ? problem : '';
       if (cause)
-        reportCause(
-          cause,
-          { listener, remoteAddress: connection.remoteAddress },
-          cause === 'proxy-header-invalid' ? problem : '',
+        reportRefusal(
+          this.#services,
+          { runtime, peer: connection, stream: runtime.stream },
+          { cause, detail },
         );
       this.#services.counts.closed(runtime.listener.key);
       this.#services.counts.refused(runtime.listener.key);
@@ -151,13 +159,14 @@ export class ConnectionAcceptor {
    * A connection is counted from its first moment, before the limit is checked. Connections that two workers
    * accept at once, or that are still in their handshake, therefore never exceed the limit together.
    */
-  #admit({ listener: { key, settings } }: ListenerRuntime, { remoteAddress }: Peer): boolean {
+  #admit(runtime: ListenerRuntime, peer: Peer): boolean {
+    const { key, settings } = runtime.listener;
     const { counts } = this.#services;
     counts.opened(key);
     if (settings.connectionsLimit === 0 || counts.active(key) <= settings.connectionsLimit) return true;
     counts.closed(key);
     counts.refused(key);
-    reportCause('connections-limit', { listener: key, remoteAddress });
+    reportRefusal(this.#services, { runtime, peer, stream: runtime.stream }, { cause: 'connections-limit' });
     return false;
   }
 
@@ -183,6 +192,25 @@ export class ConnectionAcceptor {
 
 /** The peer's address, from the connection itself or from a PROXY header. */
 type Peer = Pick<Connection, 'remoteAddress' | 'remotePort' | 'localAddress' | 'localPort'>;
+
+interface RefusedConnection {
+  readonly runtime: ListenerRuntime;
+  readonly peer: Peer;
+  /** Set if the connection is known to be one for a relay. */
+  readonly stream: StreamDestination | undefined;
+  readonly serverName?: string;
+}
+
+/** A connection for a relay gets a record, like those that are relayed. Of any other, only the cause is reported. */
+function reportRefusal(
+  { streams }: AcceptorServices,
+  { runtime, peer, stream, ...tls }: RefusedConnection,
+  refusal: StreamRefusal,
+): void {
+  const listener = runtime.listener.key;
+  if (stream) streams.recordRefusal(listener, stream, { ends: endsOf(runtime, peer), ...tls }, refusal);
+  else reportCause(refusal.cause, { listener, remoteAddress: peer.remoteAddress }, refusal.detail);
+}
 
 /** As in nginx, a sender that is not trusted is served under its own address. */
 function peerFrom(
@@ -419,11 +447,16 @@ class TlsGreeting extends Timer implements ConnectionHandler, Evictable {
     this.#connection.destroy();
   }
 
-  #report(cause: CauseId, detail?: string): void {
-    reportCause(
-      cause,
-      { listener: this.#runtime.listener.key, remoteAddress: this.#peer.remoteAddress },
-      detail,
+  #report(cause: CauseId, detail = ''): void {
+    reportRefusal(
+      this.#services,
+      {
+        runtime: this.#runtime,
+        peer: this.#peer,
+        stream: this.#chosen?.stream,
+        serverName: this.#serverName,
+      },
+      { cause, detail },
     );
   }
 

@@ -8,6 +8,7 @@ import type {
   UpstreamStream,
 } from '../../../../../src/engine/pipeline/exchange/backend/upstream.js';
 import type { UpstreamFailure } from '../../../../../src/engine/pipeline/exchange/backend/upstream-failure.js';
+import { ConnectionRecorder } from '../../../../../src/engine/protocols/l4/connection-recorder.js';
 import { DatagramSession } from '../../../../../src/engine/protocols/l4/datagram-session.js';
 import { Relay } from '../../../../../src/engine/protocols/l4/relay.js';
 import { StreamDestination } from '../../../../../src/engine/protocols/l4/stream-destination.js';
@@ -26,6 +27,11 @@ const ENDPOINT = { address: '127.0.0.1', port: 1 };
 const KEY = 'Service/ns/a/80/relay';
 const REFUSED: TransportError = { code: 'ECONNREFUSED', message: 'connection refused' };
 const EXHAUSTED: TransportError = { code: 'EMFILE', message: 'too many open files' };
+
+function recorderOf({ observer }: StreamServices): ConnectionRecorder {
+  const origin = { listener: 'tcp/x:1', client: ENDPOINT.address, local: ENDPOINT, serverName: '' };
+  return new ConnectionRecorder(observer, { protocol: 'TCP', ...origin }, undefined);
+}
 
 describe('an endpoint that could not be reached', () => {
   let state: EndpointState;
@@ -84,7 +90,7 @@ describe('an endpoint that could not be reached', () => {
     } as const;
     const upstream = services.upstreams.get(KEY);
     const ends = { source: ENDPOINT, destination: ENDPOINT };
-    const init = { listener: 'tcp/x:1', idleMs: 0, upstream, onOver: () => undefined };
+    const init = { recorder: recorderOf(services), idleMs: 0, upstream, onOver: () => undefined };
     const relay = new Relay(Object.assign(services, { transport }), init, new FakeConnection(), {
       ends,
       received: Buffer.alloc(0),
@@ -98,6 +104,7 @@ describe('an endpoint that could not be reached', () => {
       upstream: KEY,
       endpoint: endpointOf(services),
       destination: new StreamDestination({ type: 'stream', backends: [] }),
+      recorder: recorderOf(services),
       idleMs: 1_000,
       transport: services.transport,
       wheel: services.wheel,

@@ -122,6 +122,9 @@ class Fixture {
             `relay ${key} ${destination?.next(ends.source.address) ?? '-'} ${received.length}`,
           );
         },
+        recordRefusal: (_listener, _destination, { serverName = '-' }, { cause }) => {
+          this.received.push(`refusal ${serverName} ${cause}`);
+        },
       },
       counts: {
         opened: () => void (this.active += 1),
