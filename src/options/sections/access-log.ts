@@ -36,7 +36,7 @@ export const accessLogSection = section(
     enabled: value(readFlag, {
       default: false,
       isLive: true,
-      meaning: 'Writes one line per request to standard output.',
+      meaning: 'Writes one line per request, TCP or TLS connection, and UDP session to standard output.',
     }),
     format: value(readFormat, {
       default: 'json',
@@ -54,7 +54,7 @@ export const accessLogSection = section(
     sample_rate: value(readShare, {
       default: 1,
       isLive: true,
-      meaning: 'The fraction of requests to log, from 0 to 1.',
+      meaning: 'The fraction of requests and connections to log, from 0 to 1.',
     }),
     tracing_name: Type.Optional(
       value(readName, {

@@ -99,6 +99,8 @@ export class StreamFixture {
   readonly dataPlane: DataPlane;
   readonly counters = new TrafficCounters();
   readonly bus = new BusNode();
+  /** The access log, once `dataPlane.adjust` has enabled it. */
+  readonly logLines: string[] = [];
   readonly #rows = new Map<string, number>();
   #serving: ProxyConfiguration = EMPTY_CONFIGURATION;
   #revision = 0;
@@ -112,6 +114,7 @@ export class StreamFixture {
       counters: this.counters,
       logger: createLogger('silent'),
       bus: this.bus,
+      accessLogSink: { write: (line) => this.logLines.push(line) },
     });
   }
 

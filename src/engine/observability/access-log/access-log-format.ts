@@ -1,4 +1,5 @@
 import { fieldText } from '../../../shared/formats/http/field-text.js';
+import type { ConnectionRecord } from '../../pipeline/exchange/connection-record.js';
 import type { ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
 import {
   escaped,
@@ -7,10 +8,25 @@ import {
   ACCESS_LOG_TOKENS,
   needsArgument,
 } from './access-log-tokens.js';
+import { CONNECTION_TOKENS, jsonEntryOfConnection } from './connection-entry.js';
 import { JSON_FIELDS, jsonEntryOf } from './json-entry.js';
 
-/** Formats the log line of one exchange, without the line ending. */
-export type AccessLogFormat = (record: ExchangeRecord, time: Date) => string;
+/** Formats the log line of one exchange or connection, without the line ending. */
+export type AccessLogFormat<R = ExchangeRecord> = (record: R, time: Date) => string;
+
+type Escape = (value: string) => string;
+
+/** Where the values of a line come from, for one type of record. */
+interface RecordValues<R> {
+  readonly writerOf: (token: string, letter: string, argument: string, escape: Escape) => AccessLogFormat<R>;
+  readonly jsonEntryOf: (record: R, time: Date, withUsers: boolean) => object;
+}
+
+const OF_EXCHANGES: RecordValues<ExchangeRecord> = { writerOf, jsonEntryOf };
+const OF_CONNECTIONS: RecordValues<ConnectionRecord> = {
+  writerOf: connectionWriterOf,
+  jsonEntryOf: jsonEntryOfConnection,
+};
 
 const INGRESS_NGINX = 'ingress-nginx';
 const COMMON = '%h %l %u %t "%r" %>s %b';
@@ -53,32 +69,44 @@ export interface LineSettings {
 }
 
 /** Throws an error that describes the first problem. */
-export function compileAccessLogFormat({
-  format,
-  users = false,
-  fields = {},
-}: LineSettings): AccessLogFormat {
+export function compileAccessLogFormat(settings: LineSettings): AccessLogFormat {
+  return compileLine(OF_EXCHANGES, settings);
+}
+
+/** The same format for connections. It does not check the tokens. */
+export function compileConnectionFormat(settings: LineSettings): AccessLogFormat<ConnectionRecord> {
+  return compileLine(OF_CONNECTIONS, settings);
+}
+
+function compileLine<R>(
+  values: RecordValues<R>,
+  { format, users = false, fields = {} }: LineSettings,
+): AccessLogFormat<R> {
   const name = format.trim().toLowerCase();
-  if (name === 'json') return compileJson(fields, users);
+  if (name === 'json') return compileJson(values, fields, users);
   const named = NAMED.get(name);
   const text = (users ? named : named?.replace('%u', '-')) ?? format;
   if (!text.includes('%'))
     throw new Error('must be json, common, combined, ingress-nginx or a string of tokens such as %h %r %s');
-  return compileTokens(text, name === INGRESS_NGINX ? escapedLikeNginx : escaped);
+  return compileTokens(values, text, name === INGRESS_NGINX ? escapedLikeNginx : escaped);
 }
 
 /** Compiles the value of one member of `access_log.fields`. Throws if it has an unknown token. */
 export function compileField(text: string): AccessLogFormat {
-  return compileTokens(text, fieldText);
+  return compileTokens(OF_EXCHANGES, text, fieldText);
 }
 
-function compileJson(fields: Readonly<Record<string, string>>, withUsers: boolean): AccessLogFormat {
+function compileJson<R>(
+  values: RecordValues<R>,
+  fields: Readonly<Record<string, string>>,
+  withUsers: boolean,
+): AccessLogFormat<R> {
   const further = Object.entries(fields).map(([name, text]) => ({
     prefix: `,${JSON.stringify(name)}:`,
-    write: compileField(text),
+    write: compileTokens(values, text, fieldText),
   }));
   return (record, time) => {
-    const line = JSON.stringify(jsonEntryOf(record, time, withUsers));
+    const line = JSON.stringify(values.jsonEntryOf(record, time, withUsers));
     if (further.length === 0) return line;
     let members = line.slice(0, -1);
     for (const { prefix, write } of further) {
@@ -100,16 +128,14 @@ export function headersIn(texts: readonly string[], letter: 'i' | 'o'): readonly
   return [...new Set(tokens.map(([, name = '']) => name.toLowerCase()))];
 }
 
-type Escape = (value: string) => string;
-
-function compileTokens(text: string, escape: Escape): AccessLogFormat {
-  const parts: { readonly literal: string; readonly write: AccessLogFormat }[] = [];
+function compileTokens<R>(values: RecordValues<R>, text: string, escape: Escape): AccessLogFormat<R> {
+  const parts: { readonly literal: string; readonly write: AccessLogFormat<R> }[] = [];
   let end = 0;
   for (const match of text.matchAll(TOKEN)) {
     const [token, argument = '', letter = ''] = match;
     const literal = text.slice(end, match.index);
     end = match.index + token.length;
-    const write = letter === '%' ? () => '%' : writerOf(token, letter, argument, escape);
+    const write = letter === '%' ? () => '%' : values.writerOf(token, letter, argument, escape);
     parts.push({ literal, write });
   }
   const tail = text.slice(end);
@@ -133,6 +159,16 @@ function writerOf(token: string, letter: string, argument: string, escape: Escap
   return isPlain
     ? (record, time) => write(record, time, name)
     : (record, time) => escape(write(record, time, name));
+}
+
+function connectionWriterOf(
+  _token: string,
+  letter: string,
+  argument: string,
+  escape: Escape,
+): AccessLogFormat<ConnectionRecord> {
+  const valueOf = CONNECTION_TOKENS.get(letter === 'x' ? argument : letter);
+  return (record, time) => escape(String(valueOf?.(record, time, argument) ?? '-'));
 }
 
 const NO_ARGUMENT = /^$/;

@@ -13,7 +13,7 @@ let lastSecond = NaN;
 let lastClfTime = '';
 
 /** Time as the common log format has it: `[29/Nov/2026:22:12:54 +0000]` */
-function clfTime(time: Date): string {
+export function clfTime(time: Date): string {
   const second = Math.floor(time.getTime() / 1_000);
   if (second !== lastSecond) lastClfTime = formatClfTime(time);
   lastSecond = second;
@@ -25,6 +25,11 @@ function formatClfTime(time: Date): string {
   const clock = [time.getUTCHours(), time.getUTCMinutes(), time.getUTCSeconds()].map(two).join(':');
   const month = MONTHS[time.getUTCMonth()] ?? '';
   return `[${two(time.getUTCDate())}/${month}/${String(time.getUTCFullYear())}:${clock} +0000]`;
+}
+
+/** `2026-11-29T22:12:54+00:00` */
+export function isoTime(time: Date): string {
+  return `${time.toISOString().slice(0, -'.000Z'.length)}+00:00`;
 }
 
 /** Whether the token requires an argument in braces. */
@@ -85,6 +90,11 @@ const nothing = (): string => '-';
 const milliseconds = ({ startedAt, endedAt }: ExchangeRecord): number => endedAt - startedAt;
 const TIME_UNITS: Readonly<Record<string, number>> = { '': 1e-3, s: 1e-3, ms: 1, us: 1e3 };
 
+/** The value of `%{unit}T`. */
+export function durationIn(unit: string, durationMs: number): number {
+  return Math.floor(durationMs * (TIME_UNITS[unit] ?? 1e-3));
+}
+
 /** Letters of Apache's log formats, by letter. */
 export const ACCESS_LOG_TOKENS: ReadonlyMap<string, AccessLogToken> = new Map(
   Object.entries<AccessLogToken>({
@@ -140,7 +150,7 @@ export const ACCESS_LOG_TOKENS: ReadonlyMap<string, AccessLogToken> = new Map(
     T: {
       meaning: 'The duration in seconds; `%{ms}T` in milliseconds, `%{us}T` in microseconds',
       argument: /^(?:s|ms|us|)$/,
-      write: (record, _time, unit) => String(Math.floor(milliseconds(record) * (TIME_UNITS[unit] ?? 1e-3))),
+      write: (record, _time, unit) => String(durationIn(unit, milliseconds(record))),
     },
     i: {
       meaning: 'A request header: `%{User-Agent}i`',
@@ -240,7 +250,7 @@ export const ACCESS_LOG_EXTENSIONS: ReadonlyMap<string, AccessLogExtension> = ne
     },
     time_iso8601: {
       meaning: 'The time at which the request ended: `2026-11-29T22:12:54+00:00`',
-      write: (_record, time) => `${time.toISOString().slice(0, -'.000Z'.length)}+00:00`,
+      write: (_record, time) => isoTime(time),
     },
     ssl_protocol: {
       meaning: 'The TLS version, such as `TLSv1.3`',

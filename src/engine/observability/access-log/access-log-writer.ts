@@ -1,7 +1,9 @@
 import { standardOutput } from '../../../shared/telemetry/standard-output.js';
+import type { ConnectionRecord } from '../../pipeline/exchange/connection-record.js';
 import type { ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
 import {
   compileAccessLogFormat,
+  compileConnectionFormat,
   headersIn,
   logsUpstreams,
   tokenTexts,
@@ -19,7 +21,7 @@ export interface AccessLogOptions extends LineSettings {
 
 export interface AccessLogSink {
   /** `line` ends with a line break. */
-  write(line: string, record: ExchangeRecord): unknown;
+  write(line: string, record: ExchangeRecord | ConnectionRecord): unknown;
 }
 
 /** Lines are passed on in blocks of at most this many characters, or after this time. */
@@ -50,15 +52,33 @@ export function flushAccessLog(): void {
   writeBlock();
 }
 
+class Sample {
+  readonly #rate: number;
+  /** Increases by the rate with each record. A line is written whenever it reaches 1. */
+  #due = 0;
+
+  constructor(rate: number) {
+    this.#rate = rate;
+  }
+
+  includesNext(): boolean {
+    this.#due += this.#rate;
+    if (this.#due < 1) return false;
+    this.#due -= 1;
+    return true;
+  }
+}
+
 /** Writes sampled lines to standard output in blocks, so that a request never waits for it. */
 export class AccessLogWriter {
   readonly needsAttempts: boolean;
   readonly responseHeaders: readonly string[] | undefined;
   readonly #format: AccessLogFormat;
-  readonly #sampleRate: number;
+  readonly #connectionFormat: AccessLogFormat<ConnectionRecord>;
+  /** Each has its own sample, so that a regular pattern of one cannot hide the other. */
+  readonly #requests: Sample;
+  readonly #connections: Sample;
   readonly #sink: AccessLogSink;
-  /** Increases by the sample rate with each request. A line is written whenever it reaches 1. */
-  #due = 0;
   readonly #time = new Date();
 
   constructor(options: AccessLogOptions, sink: AccessLogSink = SHARED) {
@@ -66,15 +86,21 @@ export class AccessLogWriter {
     this.needsAttempts = logsUpstreams(options);
     const responseHeaders = headersIn(tokenTexts(options), 'o');
     this.responseHeaders = responseHeaders.length > 0 ? responseHeaders : undefined;
-    this.#sampleRate = options.sampleRate;
+    this.#connectionFormat = compileConnectionFormat(options);
+    this.#requests = new Sample(options.sampleRate);
+    this.#connections = new Sample(options.sampleRate);
     this.#sink = sink;
   }
 
   write(record: ExchangeRecord): void {
-    this.#due += this.#sampleRate;
-    if (this.#due < 1) return;
-    this.#due -= 1;
+    if (!this.#requests.includesNext()) return;
     this.#time.setTime(Date.now());
     this.#sink.write(`${this.#format(record, this.#time)}\n`, record);
+  }
+
+  writeConnection(record: ConnectionRecord): void {
+    if (!this.#connections.includesNext()) return;
+    this.#time.setTime(Date.now());
+    this.#sink.write(`${this.#connectionFormat(record, this.#time)}\n`, record);
   }
 }

@@ -7,7 +7,9 @@ import { requestIdOf } from '../../pipeline/exchange/message/request-id.js';
 import { traceIdOf } from '../../pipeline/exchange/trace-parent.js';
 import { loggedProtocol, loggedTarget } from './access-log-tokens.js';
 
-type JsonEntry = Readonly<Record<keyof typeof JSON_FIELDS, string | number | readonly string[] | undefined>>;
+export type JsonEntry = Readonly<
+  Record<keyof typeof JSON_FIELDS, string | number | readonly string[] | undefined>
+>;
 
 /** Members of a line of the format `json`, and what they mean for docs/reference/access-log.md. */
 export const JSON_FIELDS = {
@@ -80,10 +82,10 @@ export function jsonEntryOf(record: ExchangeRecord, time: Date, withUsers: boole
   };
 }
 
-function known(text: string | undefined): string | undefined {
+export function known(text: string | undefined): string | undefined {
   return text === undefined || text === '' ? undefined : fieldText(text);
 }
 
-function rounded(milliseconds: number): number {
+export function rounded(milliseconds: number): number {
   return Math.round(milliseconds * 1000) / 1000;
 }

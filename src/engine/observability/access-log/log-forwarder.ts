@@ -1,5 +1,6 @@
 import type { LogRecord } from '../../../shared/telemetry/tracing/log-record.js';
 import { type MessageBus, Topic } from '../../base/threads/message-bus.js';
+import type { ConnectionRecord } from '../../pipeline/exchange/connection-record.js';
 import type { ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
 import { traceIdOf } from '../../pipeline/exchange/trace-parent.js';
 
@@ -24,18 +25,11 @@ export class LogForwarder {
     this.#tracer = tracer;
   }
 
-  write(line: string, record: ExchangeRecord): void {
-    const { status, rule, trace } = record;
-    this.#records.push({
-      timeMs: Date.now(),
-      body: line.slice(0, -1),
-      traceId: traceIdOf(record),
-      spanId: trace?.spanId,
-      attributes: {
-        ...(status !== 0 && { 'http.response.status_code': status }),
-        ...(rule && { 'route.namespace': rule.namespace }),
-      },
-    });
+  write(line: string, record: ExchangeRecord | ConnectionRecord): void {
+    const body = line.slice(0, -1);
+    this.#records.push(
+      'request' in record ? logRecordOfExchange(body, record) : logRecordOfConnection(body, record),
+    );
     if (this.#records.length >= BATCH) this.flush();
     else this.#timer ??= setTimeout(this.flush.bind(this), INTERVAL_MS).unref();
   }
@@ -47,4 +41,31 @@ export class LogForwarder {
       this.#bus.publish(LOG_RECORDS, { tracer: this.#tracer, records: this.#records });
     this.#records = [];
   }
+}
+
+function logRecordOfExchange(body: string, record: ExchangeRecord): LogRecord {
+  const { status, rule, trace } = record;
+  return {
+    timeMs: Date.now(),
+    body,
+    traceId: traceIdOf(record),
+    spanId: trace?.spanId,
+    attributes: {
+      ...(status !== 0 && { 'http.response.status_code': status }),
+      ...(rule && { 'route.namespace': rule.namespace }),
+    },
+  };
+}
+
+function logRecordOfConnection(body: string, { protocol, namespace }: ConnectionRecord): LogRecord {
+  return {
+    timeMs: Date.now(),
+    body,
+    traceId: undefined,
+    spanId: undefined,
+    attributes: {
+      'network.transport': protocol === 'UDP' ? 'udp' : 'tcp',
+      ...(namespace !== undefined && { 'route.namespace': namespace }),
+    },
+  };
 }

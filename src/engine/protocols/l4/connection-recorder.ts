@@ -9,10 +9,7 @@ import type {
 import type { Termination } from '../../pipeline/exchange/exchange-record.js';
 
 /** What is known of a connection when it arrives. */
-export type ConnectionOrigin = Pick<
-  ConnectionRecord,
-  'protocol' | 'listener' | 'client' | 'local' | 'serverName'
->;
+type ConnectionOrigin = Pick<ConnectionRecord, 'protocol' | 'listener' | 'client' | 'local' | 'serverName'>;
 
 /** With any other cause, the termination is `gateway`. UDP has no close, so silence is the normal end of a session. */
 const TERMINATION_BY_CAUSE: Readonly<Partial<Record<CauseId, Termination>>> = {

@@ -23,7 +23,7 @@ export interface AccessLog {
   readonly needsAttempts?: boolean;
   readonly responseHeaders?: readonly string[] | undefined;
   write(record: ExchangeRecord): void;
-  writeConnection?(record: ConnectionRecord): void;
+  writeConnection(record: ConnectionRecord): void;
 }
 
 interface Watches {
@@ -143,7 +143,7 @@ export class TrafficObserver implements ExchangeObserver, ConnectionObserver {
 
   /** `onCause` has already counted the cause. */
   onConnectionEnd(record: ConnectionRecord): void {
-    this.#accessLog?.writeConnection?.(record);
+    this.#accessLog?.writeConnection(record);
   }
 
   onAttemptFailed(record: ExchangeRecord, failure: UpstreamFailure): void {

@@ -156,6 +156,23 @@ describe('DatagramListener', () => {
     await sendRequest(one);
   });
 
+  for (const cause of ['udp-no-endpoint', 'udp-endpoint-unreachable'] as const)
+    it(`records ten datagrams a second with ${cause}, and reports the cause of all`, async () => {
+      const ports = cause === 'udp-no-endpoint' ? [] : [await freePort()];
+      services.upstreams.apply([streamUpstream(KEY, ports)], new Map());
+      const one = await client();
+      for (const recorded of [10, 20]) {
+        for (let sent = 0; sent < 15; sent++) {
+          const { length } = causes;
+          one.send('?', port);
+          await until(() => causes.length > length, 1);
+        }
+        expect(services.records.map((record) => record.cause)).to.deep.equal(Array(recorded).fill(cause));
+        services.pass(1_000);
+      }
+      expect(causes).to.deep.equal(Array(30).fill(cause));
+    });
+
   it('rejects with the code of the system when the port is taken', async () => {
     const taken = streamListener({ protocol: 'udp', port, servers: [] });
     const error: unknown = await DatagramListener.open(taken, {
