@@ -72,7 +72,8 @@ export const CONNECTION_TOKENS: ReadonlyMap<string, Value> = new Map(
     v: serverName,
     V: serverName,
     s: statusOfConnection,
-    b: ({ bytesSent }) => bytesSent || undefined,
+    // Parsers of nginx's combined format reject Apache's `-` for no bytes.
+    b: sent,
     B: sent,
     I: received,
     D: (record) => Math.round(milliseconds(record) * 1000),

@@ -60,8 +60,8 @@ const parsed = (line: string): Record<string, unknown> => JSON.parse(line) as Re
 
 describe('the access log line of a connection', () => {
   for (const [format, relayed, denied] of [
-    ['common', `${START} "TLS - -" 200 12`, `${START} "UDP - -" 403 -`],
-    ['combined', `${START} "TLS - -" 200 12 "-" "-"`, `${START} "UDP - -" 403 - "-" "-"`],
+    ['common', `${START} "TLS - -" 200 12`, `${START} "UDP - -" 403 0`],
+    ['combined', `${START} "TLS - -" 200 12 "-" "-"`, `${START} "UDP - -" 403 0 "-" "-"`],
     [
       'ingress-nginx',
       `${START} "TLS - -" 200 12 "-" "-" 7 1.500 [shop-db-5432] [] 10.0.0.1:5432 12 1.500 200 -`,
