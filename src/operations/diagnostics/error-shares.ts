@@ -3,9 +3,9 @@ import type { RouteResponses } from '../../shared/telemetry/route-responses.js';
 import type { Clock } from '../../shared/util/async/clock.js';
 import { sum } from '../../shared/util/collections/collections.js';
 import { errorShareText, type Problem, type ResponseShare } from '../management/api/overview.js';
+import { PairWindow } from './pair-window.js';
 
-const COUNTS = ['requests', 'serverErrors', 'responded', 'unanswered', 'ownErrors'] as const;
-type Count = (typeof COUNTS)[number];
+type Count = 'requests' | 'serverErrors' | 'responded' | 'unanswered' | 'ownErrors';
 
 /** What the clients of a route got for one backend, which is `''` if the gateway responded before it chose one. */
 export type PairResponses = Pick<RouteResponses, 'route' | 'backend' | Count>;
@@ -20,45 +20,17 @@ const MIN_ERRORS = 5;
 /** Clients also leave long polls, so it takes more of them to suggest that a backend hangs. */
 const MIN_UNANSWERED = 10;
 
-type Snapshot = ReadonlyMap<string, PairResponses>;
-
-/** Turns counts since the start into those of the last minute. */
-export class RecentResponses {
-  readonly #read: () => Iterable<PairResponses>;
-  readonly #clock: Clock;
-  /** Oldest first. */
-  readonly #snapshots: Snapshot[] = [new Map()];
-
+/** The counts of the last minute. */
+export class RecentResponses extends PairWindow<PairResponses> {
   constructor(read: () => Iterable<PairResponses>, clock: Clock) {
-    this.#read = read;
-    this.#clock = clock;
-  }
-
-  /** Takes snapshots until `signal` aborts. */
-  async run(signal: AbortSignal): Promise<void> {
-    for (;;) {
-      await this.#clock.sleep(STEP_MS, signal);
-      if (signal.aborted) return;
-      this.#snapshots.push(this.#snapshot());
-      if (this.#snapshots.length > WINDOW_MS / STEP_MS) this.#snapshots.shift();
-    }
-  }
-
-  current(): readonly PairResponses[] {
-    return Array.from(this.#snapshot(), ([key, now]) => {
-      const before = this.#snapshots[0]?.get(key);
-      // The counts of a pair start again when it leaves the configuration and returns.
-      if (!before || COUNTS.some((count) => before[count] > now[count])) return now;
-      return pairOf(now, (count) => now[count] - before[count]);
-    });
-  }
-
-  #snapshot(): Snapshot {
-    return new Map(
-      Array.from(this.#read(), (pair) => [
-        `${pair.route} ${pair.backend}`,
-        pairOf(pair, (count) => pair[count]),
-      ]),
+    super(
+      {
+        read: () => Array.from(read(), (pair) => pairOf(pair, (count) => pair[count])),
+        subtract: (now, before) => pairOf(now, (count) => now[count] - before[count]),
+        windowMs: WINDOW_MS,
+        stepMs: STEP_MS,
+      },
+      clock,
     );
   }
 }
