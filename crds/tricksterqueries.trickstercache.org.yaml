@@ -53,12 +53,14 @@ spec:
               type: object
               properties:
                 command:
-                  description: The command of kubectl trickster.
+                  description: The command of kubectl trickster. history is tail --since.
                   type: string
                   enum:
                     - status
                     - explain
                     - tail
+                    - history
+                    - top
                     - cache
                     - advise
                 parameters:

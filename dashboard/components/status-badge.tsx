@@ -10,7 +10,7 @@ export function StatusBadge({
   grpcStatus = 0,
 }: Pick<TailEntry, 'status' | 'countsAs' | 'grpcStatus'>): VNode {
   const tone =
-    countsAs >= 500 ? 'error' : countsAs >= 400 || status === 0 || grpcStatus !== 0 ? 'warning' : 'ok';
+    countsAs >= 500 ? 'error' : countsAs >= 400 || countsAs === 0 || grpcStatus !== 0 ? 'warning' : 'ok';
   if (grpcStatus !== 0)
     return (
       <span class={`badge ${tone}`}>

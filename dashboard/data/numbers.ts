@@ -1,5 +1,4 @@
 import type { TrafficCounts } from '../../src/operations/management/api/traffic.js';
-import { DURATION_BUCKETS } from '../../src/shared/telemetry/traffic-counters.js';
 
 const COMPACT = new Intl.NumberFormat('en', { notation: 'compact', maximumSignificantDigits: 3 });
 
@@ -26,18 +25,6 @@ export function ratio(part: number, whole: number): number | undefined {
 
 export function orDash(value: number | null | undefined, format: (value: number) => string): string {
   return value === undefined || value === null ? '–' : format(value);
-}
-
-/** In ms, interpolated within its bucket as by Prometheus's `histogram_quantile`. */
-export function quantileMs(q: number, buckets: readonly number[]): number | undefined {
-  let rank = q * buckets.reduce((sum, count) => sum + count, 0);
-  for (const [i, count] of buckets.entries()) {
-    const lower = DURATION_BUCKETS[i - 1] ?? 0;
-    if (count > 0 && rank <= count)
-      return 1000 * (lower + ((DURATION_BUCKETS[i] ?? lower) - lower) * (rank / count));
-    rank -= count;
-  }
-  return undefined;
 }
 
 /** A revalidation reaches the backend, so it does not count as a hit. */

@@ -3,8 +3,15 @@ import { useMemo } from 'preact/hooks';
 
 import { ageText, latencyText, percentText, sizeText } from '../../src/operations/management/api/format.js';
 import type { Overview } from '../../src/operations/management/api/overview.js';
-import { combineTotals, NO_TRAFFIC, plus, SAMPLE_MS } from '../../src/operations/management/api/traffic.js';
+import {
+  combineTotals,
+  NO_TRAFFIC,
+  plus,
+  quantileMs,
+  SAMPLE_MS,
+} from '../../src/operations/management/api/traffic.js';
 import type { TrafficSample, TrafficTotals } from '../../src/operations/management/api/traffic.js';
+import { DURATION_BUCKETS } from '../../src/shared/telemetry/traffic-counters.js';
 import { Chart, type Series } from '../components/chart.js';
 import { ProblemList } from '../components/problem-list.js';
 import { setQuery } from '../data/location.js';
@@ -12,7 +19,6 @@ import {
   hitRatio,
   numberText,
   orDash,
-  quantileMs,
   rateText,
   ratio,
   revalidationRatio,
@@ -73,8 +79,8 @@ const FIGURES: readonly Figure[] = [
     minTop: 1,
     series: [
       ['mean', 'accent', ({ durationSum, requests }) => ratio(1000 * durationSum, requests)],
-      ['p95', 'warning', ({ durationBuckets }) => quantileMs(0.95, durationBuckets)],
-      ['p99', 'muted', ({ durationBuckets }) => quantileMs(0.99, durationBuckets)],
+      ['p95', 'warning', ({ durationBuckets }) => quantileMs(0.95, durationBuckets, DURATION_BUCKETS)],
+      ['p99', 'muted', ({ durationBuckets }) => quantileMs(0.99, durationBuckets, DURATION_BUCKETS)],
     ],
   },
   {

@@ -50,7 +50,7 @@ import { AutomaticCertificates } from './automatic-certificates.js';
 import { GeoDatabases } from './geo-databases.js';
 import { warmUpWorkers } from './warm-up/warm-up-workers.js';
 import type { Problem } from '../operations/management/api/overview.js';
-import { headersIn } from '../engine/observability/access-log/access-log-format.js';
+import { fieldHeadersOf } from '../engine/observability/access-log/access-log-format.js';
 import { GrantAuthority } from './external-names/grant-authority.js';
 
 /** After a start, every cached rule reports its first stored response. Publishing all statuses for each is quadratic. */
@@ -333,7 +333,7 @@ export class GatewayProcess {
         ...describeGaps(this.#gaps.filter(isReported)).map(apiProblem),
         ...this.#readiness.problems,
       ],
-      loggedHeaders: () => headersIn(Object.values(this.#options$.value.accessLog.fields ?? {}), 'i'),
+      loggedHeaders: () => fieldHeadersOf(this.#options$.value.accessLog),
       nginxConfigMap: () =>
         this.#outcome?.cluster.ConfigMap.get(this.#options$.value.kubernetes.ingress.nginxConfigMap ?? ''),
       purger: this.#diskCatchUp,

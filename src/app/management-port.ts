@@ -6,6 +6,9 @@ import { BackendFailures } from '../operations/diagnostics/backend-failures.js';
 import { cacheReport, EMPTY_SURVEY } from '../operations/diagnostics/cache-report.js';
 import { DenialHistory } from '../operations/diagnostics/denial-history.js';
 import { Diagnostics } from '../operations/diagnostics/diagnostics.js';
+import { historyHandler } from '../operations/management/history-handler.js';
+import { RecentTraffic } from '../operations/diagnostics/recent-traffic.js';
+import { TailHistory } from '../operations/diagnostics/tail-history.js';
 import { TailHub } from '../operations/diagnostics/tail-hub.js';
 import { TrafficHistory } from '../operations/diagnostics/traffic-history.js';
 import { trafficReport, trafficTotals } from '../operations/diagnostics/traffic-report.js';
@@ -23,7 +26,7 @@ import {
   probeHandlers,
   type ProbeView,
 } from '../operations/management/management-handlers.js';
-import { type Handler, ManagementServer } from '../operations/management/management-server.js';
+import { compactJson, type Handler, ManagementServer } from '../operations/management/management-server.js';
 import { purgeAction } from '../operations/management/purge-action.js';
 import { tailHandler } from '../operations/management/tail-handler.js';
 import { NamespaceResponder } from '../operations/namespace-view/namespace-responder.js';
@@ -86,8 +89,16 @@ export async function openManagementPort(
   const diagnostics = createDiagnostics(container, state, firewall, responses);
   const history = new TrafficHistory(() => trafficTotals(engine), clock);
   const name = replicaName();
+  const top = new RecentTraffic(name, () => routeResponses(engine), clock);
   const cache = cacheViewOf(container);
   const tail = new TailHub(engine.bus, state.loggedHeaders);
+  const tailHistory = new TailHistory(engine.bus, {
+    replica: name,
+    isStandalone: state.isStandalone,
+    maxBytes: options.historyBytes,
+    roundTrip: () => engine.misses(),
+    now: () => clock.now(),
+  });
   const advisor = createAdvisor(container, name, state);
   const version = productVersion();
   const startedAtMs = clock.now();
@@ -138,6 +149,8 @@ export async function openManagementPort(
       }),
       '/trickster/cache': cacheHandler(cache),
       '/trickster/tail': tailHandler(tail, name, state.isStandalone),
+      '/trickster/history': historyHandler(tailHistory, tail),
+      '/trickster/top': () => compactJson([top.report()]),
       '/trickster/waf': firewall.handler,
       '/trickster/waf-observations': observations.handler,
       '/trickster/detections': detectionsHandlerOf(container, state),
@@ -152,9 +165,11 @@ export async function openManagementPort(
   });
   const sources = { diagnostics, cache, tail, advisor, statuses: state.statuses, served: state.outcome };
   return {
-    ...withSampling(server, [history, responses]),
+    ...withSampling(server, [history, responses, top]),
     responder: new NamespaceResponder({
       ...sources,
+      history: tailHistory,
+      top,
       nginxConfigMap: state.nginxConfigMap,
       now: () => clock.now(),
     }),
@@ -226,7 +241,7 @@ function cacheViewOf(container: Container): CacheView {
 /** Samples the traffic for as long as the port is open. */
 function withSampling(
   server: ManagementServer,
-  samplers: readonly (TrafficHistory | RecentResponses)[],
+  samplers: readonly { run(signal: AbortSignal): Promise<void> }[],
 ): Pick<ManagementServer, 'port' | 'close'> {
   const sampling = new AbortController();
   for (const sampler of samplers) void sampler.run(sampling.signal);

@@ -54,6 +54,7 @@ export class MemoryCheck {
     const demand = (): MemoryDemand => ({
       size,
       caches: options.caches,
+      historyBytes: options.management.historyBytes,
       workers: pool().workers,
       inspectors,
     });

@@ -19,7 +19,7 @@ export const MEMORY_COSTS = {
   // The metrics of ingress-nginx keep about five label sets for a rule.
   locations: { process: 6, worker: 1 },
   // The counters of a route with one backend. The garbage of a scrape fits into the share for reloads.
-  routes: { process: 1, worker: 2.5 },
+  routes: { process: 2, worker: 2.5 },
   backends: { process: 4, worker: 2 },
   controls: { process: 5, worker: 2 },
   // With `epoll`, a worker needs a third of this, unless the host has its own client CA. Other transports need all of it.
@@ -108,6 +108,7 @@ export class ConfigurationMeter {
 export interface MemoryDemand {
   readonly size: ConfigurationSize;
   readonly caches: Options['caches'];
+  readonly historyBytes: number;
   readonly workers: number;
   /** The most inspector processes. Their default number grows with the memory limit. */
   readonly inspectors: { readonly count: number; readonly isDefault: boolean };
@@ -141,6 +142,7 @@ function firewallCost({ hasFirewall }: ConfigurationSize, inspectors: number): n
 export function estimateMemory({
   size,
   caches,
+  historyBytes,
   workers,
   inspectors,
 }: MemoryDemand): Readonly<Record<'idle' | 'reload' | 'traffic' | 'cache' | 'firewall' | 'total', number>> {
@@ -153,7 +155,7 @@ export function estimateMemory({
   const idle = Math.ceil(costOf('base') + configuration);
   const reload = Math.ceil(configuration * RELOAD_SHARE);
   const cacheBytes = size.usedCaches.reduce((sum, name) => sum + (caches[name]?.maxSizeBytes ?? 0), 0);
-  const traffic = costOf('traffic');
+  const traffic = costOf('traffic') + Math.ceil(historyBytes / MIB);
   const cache = Math.ceil(cacheBytes / MIB);
   const firewall = firewallCost(size, inspectors.count);
   return { idle, reload, traffic, cache, firewall, total: idle + reload + traffic + cache + firewall };

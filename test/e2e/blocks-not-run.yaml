@@ -17,7 +17,7 @@ docs/guides/maintenance.md:
 docs/guides/purge.md:
   'Purge across namespaces #2': Pods of the test cluster do not have the image's PATH.
 docs/guides/runbook.md:
-  TricksterHighErrorRate: It changes nothing, and runs until it is interrupted. 35-kubectl-plugin runs both commands.
+  TricksterHighErrorRate: It changes nothing. 35-kubectl-plugin and 45-team-queries run these commands.
   TricksterRouteFailingOver: It changes nothing. 35-kubectl-plugin runs the command.
 docs/guides/telemetry-policy.md:
   Verify: It changes nothing, and needs the reader's own collector.

@@ -1,7 +1,7 @@
 /**
  * Runs TricksterQueries. One loop does all the work, one step at a time, and the namespaces take turns. A step writes one
  * response or deletes one object, and the pauses after it limit what a namespace can cost the API server and this thread.
- * Only a cache report, which waits for the workers, runs beside the loop.
+ * Only a cache report or a history, which wait for the workers, run beside the loop.
  */
 import type { Observable } from 'rxjs';
 
@@ -50,7 +50,7 @@ interface Lane {
   /** By key, oldest first. */
   readonly runs: Map<string, Run>;
   pausedUntilMs: number;
-  /** When its next cache report may start. */
+  /** When its next report from the workers may start. */
   surveysAtMs: number;
 }
 
@@ -68,6 +68,7 @@ const LANE_BYTES_PER_SECOND = 32 * 1024;
 const LANE_PAUSE_FACTOR = 4;
 const FAILURE_PAUSE_MS = 5_000;
 const WRITE_TIMEOUT_MS = 10_000;
+const WAITS_FOR_WORKERS: ReadonlySet<TricksterQuery['spec']['command']> = new Set(['cache', 'history']);
 
 export class QueryRunner {
   readonly #options: QueryRunnerOptions;
@@ -78,7 +79,7 @@ export class QueryRunner {
   #known: Queries = this.#latest;
   /** How long the responder took in the current step. */
   #workMs = 0;
-  /** The workers produce one cache report at a time. */
+  /** The workers produce one report at a time. */
   #isSurveying = false;
   #wake: () => void = () => undefined;
 
@@ -184,7 +185,8 @@ export class QueryRunner {
     if (run.ended.signal.aborted || !responder.isReady) return undefined;
     if (!run.session) {
       const waits =
-        run.query.spec.command === 'cache' && (this.#isSurveying || lane.surveysAtMs > clock.now());
+        WAITS_FOR_WORKERS.has(run.query.spec.command) &&
+        (this.#isSurveying || lane.surveysAtMs > clock.now());
       return waits ? undefined : () => this.#start(run, lane);
     }
     run.unwritten ??= run.session.next(maxBodyBytes(run.session.peers?.length));
@@ -201,7 +203,7 @@ export class QueryRunner {
       return 0;
     }
     const peers = await this.#peers(pod);
-    if (query.spec.command === 'cache') {
+    if (WAITS_FOR_WORKERS.has(query.spec.command)) {
       void this.#survey(run, lane, peers);
       return 0;
     }

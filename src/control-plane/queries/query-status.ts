@@ -1,6 +1,6 @@
 /** The status of a TricksterQuery, as the replicas write it and the kubectl plugin reads it. */
 import { promisify } from 'node:util';
-import { gunzipSync, gzip } from 'node:zlib';
+import { gunzipSync, gzip, gzipSync } from 'node:zlib';
 
 import { recordOf } from '../../shared/util/is-record.js';
 import { listAt, numberAt, textAt, valueAt } from '../kube/client/json.js';
@@ -40,6 +40,11 @@ export async function encodeResponse(
   if (encoded.length <= maxBytes) return { code, body: encoded };
   const message = `The response exceeds this replica's limit of ${Math.floor(maxBytes / 1024)} KiB. Request less, or query one replica with --pod.`;
   return { code: 413, body: await encodeBody(message) };
+}
+
+/** What a body takes of a replica's share. */
+export function encodedLength(body: string): number {
+  return gzipSync(body).toString('base64').length;
 }
 
 async function encodeBody(body: string): Promise<string> {

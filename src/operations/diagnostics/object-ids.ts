@@ -14,6 +14,8 @@ import {
 import { type ControlOrigin, originOf } from '../../shared/ir/denials.js';
 import { backendNameOf, backendPortOf } from '../../shared/ir/upstream.js';
 
+const ROUTE_KINDS = ['HTTPRoute', 'GRPCRoute', 'TLSRoute', 'TCPRoute', 'UDPRoute'];
+
 export function objectId({ kind, namespace, name }: Omit<ObjectKey, 'section'>): string {
   return namespace === '' ? `${kind}/${name}` : `${kind}/${namespace}/${name}`;
 }
@@ -23,14 +25,18 @@ export function routeId(key: string): string {
   return key === '' ? '' : objectId(routeObjectOf(key));
 }
 
+/** Workers name a route by its key. */
+export function withRouteId<T extends { readonly route?: string }>(named: T): T {
+  return named.route === undefined ? named : { ...named, route: routeId(named.route) };
+}
+
 /** The inverse of {@link routeId}, for `[KIND/]NAMESPACE/NAME`. Undefined for other text. */
 export function routeKeyPrefixes(text: string): readonly string[] | undefined {
   const [name, namespace, kind, ...excess] = text.split('/').reverse();
   if (!name || !namespace || excess.length > 0) return undefined;
   const ingress = `HTTPRoute/${namespace}/${routeNameOf(name, 0)}`;
-  const prefixes = new Map([
-    ['httproute', [`HTTPRoute/${namespace}/${name}@`]],
-    ['grpcroute', [`GRPCRoute/${namespace}/${name}@`]],
+  const prefixes = new Map<string, readonly string[]>([
+    ...ROUTE_KINDS.map((one) => [one.toLowerCase(), [`${one}/${namespace}/${name}@`]] as const),
     ['ingress', [`${ingress}@`, `${ingress}:`]],
   ]);
   return kind === undefined ? [...prefixes.values()].flat() : prefixes.get(kind.toLowerCase());

@@ -1,9 +1,9 @@
-import { TAIL_BATCHES, TAIL_STREAMS } from '../../engine/runtime/data-plane/request-tail.js';
+import { TAIL_BATCHES, TAIL_STREAMS } from '../../engine/observability/tail/request-tail.js';
 import { normalisePath } from '../../engine/base/http/normalise-path.js';
 import type { MessageBus } from '../../engine/base/threads/message-bus.js';
 import { TAIL_ENTRIES_PER_SECOND, type TailFilter } from '../../shared/ir/tail.js';
 import type { TailListener, TailSource } from '../management/tail-handler.js';
-import { routeId, routeKeyPrefixes } from './object-ids.js';
+import { routeKeyPrefixes, withRouteId } from './object-ids.js';
 
 const MAX_STREAMS = 8;
 
@@ -33,12 +33,7 @@ export class TailHub implements TailSource {
       if (second !== stream.second) Object.assign(stream, { second, passed: 0 });
       const passed = entries.slice(0, TAIL_ENTRIES_PER_SECOND - stream.passed);
       stream.passed += passed.length;
-      stream.listener(
-        passed.map((entry) =>
-          entry.route === undefined ? entry : { ...entry, route: routeId(entry.route) },
-        ),
-        dropped + entries.length - passed.length,
-      );
+      stream.listener(passed.map(withRouteId), dropped + entries.length - passed.length);
     });
   }
 

@@ -33,7 +33,7 @@ const PARSERS: Readonly<Record<string, Parser>> = {
       ? { routePrefixes }
       : {
           problem:
-            'The route filter must be [KIND/]NAMESPACE/NAME, where KIND is HTTPRoute, GRPCRoute or Ingress.',
+            'The route filter must be [KIND/]NAMESPACE/NAME, where KIND is Ingress or a kind of route, such as HTTPRoute.',
         };
   },
   status: (values) => {

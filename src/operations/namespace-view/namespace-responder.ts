@@ -2,17 +2,20 @@
 import type { TricksterQuery } from '../../control-plane/apis/infra/trickster-query.js';
 import { hasSeveralInstallations } from '../../control-plane/apis/installations.js';
 import type { NextResponse, QueryResponder } from '../../control-plane/queries/query-responder.js';
-import { IN_PROGRESS, type QueryResponse } from '../../control-plane/queries/query-status.js';
+import { encodedLength, IN_PROGRESS, type QueryResponse } from '../../control-plane/queries/query-status.js';
 import { toDecodable } from '../../shared/formats/http/query-decoding.js';
 import { messageOf } from '../../shared/util/errors.js';
 import type { Advisor } from '../advice/advisor.js';
 import type { Served } from '../diagnostics/diagnostics.js';
+import type { RecentTraffic } from '../diagnostics/recent-traffic.js';
 import { parseAdviceRequest } from '../management/advice-handlers.js';
+import { type ReplicaHistory, withNewest } from '../management/api/history.js';
 import { MAX_PROBLEMS } from '../management/api/overview.js';
 import { cacheHandler } from '../management/cache-handler.js';
+import { type HistorySource, parseHistoryQuery } from '../management/history-handler.js';
 import { explainHandler } from '../management/management-handlers.js';
 import type { Handler } from '../management/management-server.js';
-import { parseTailFilter } from '../management/parse-tail-filter.js';
+import { parseTailFilter, type TailFilterContext } from '../management/parse-tail-filter.js';
 import type { TailSource } from '../management/tail-handler.js';
 import { NamespaceView, type OperatorView } from './namespace-view.js';
 import { TailSample } from './tail-sample.js';
@@ -20,6 +23,8 @@ import { TailSample } from './tail-sample.js';
 export interface ResponderSources extends OperatorView {
   readonly served: () => Served | undefined;
   readonly tail: Omit<TailSource, 'isFull' | 'routePrefixes'>;
+  readonly history: HistorySource;
+  readonly top: Pick<RecentTraffic, 'report'>;
   readonly advisor: Pick<Advisor, 'observeIfFree'>;
   readonly now: () => number;
 }
@@ -84,6 +89,12 @@ export class NamespaceResponder implements QueryResponder {
         );
       case 'tail':
         return this.#tail(request);
+      case 'history':
+        return this.#history(request);
+      case 'top': {
+        const body = JSON.stringify([view.top(this.#sources.top.report())]);
+        return () => ({ code: 200, body });
+      }
       case 'advise':
         return this.#advise(request);
     }
@@ -92,11 +103,7 @@ export class NamespaceResponder implements QueryResponder {
   #tail(request: Request): NextResponse {
     const { namespace, view, url, signal } = request;
     const { tail, now } = this.#sources;
-    const filter = parseTailFilter(url.searchParams, {
-      routePrefixes: (route) => view.routePrefixes(route),
-      normalisedPath: (text) => tail.normalisedPath(text),
-      loggedHeaders: () => tail.loggedHeaders(),
-    });
+    const filter = parseTailFilter(url.searchParams, this.#filterContext(view));
     if ('problem' in filter) return refusal(400, problemOf(filter.problem, request));
     if ([...this.#tails].filter((one) => one.namespace === namespace).length >= MAX_TAILS_OF_NAMESPACE)
       return refusal(
@@ -117,6 +124,24 @@ export class NamespaceResponder implements QueryResponder {
     return (maxBytes) => {
       const batch = sample.take(maxBytes, (entry) => view.tailEntry(entry));
       return batch && { code: IN_PROGRESS, body: JSON.stringify(batch) };
+    };
+  }
+
+  async #history(request: Request): Promise<NextResponse> {
+    const { view, url } = request;
+    const { history, now } = this.#sources;
+    const query = parseHistoryQuery(url.searchParams, this.#filterContext(view), now());
+    if ('problem' in query) return refusal(400, problemOf(query.problem, request));
+    const found = view.history(await history.read(view.historyQuery(query)));
+    return (maxBytes) => ({ code: 200, body: fittingHistory(found, maxBytes) });
+  }
+
+  #filterContext(view: NamespaceView): TailFilterContext {
+    const { tail } = this.#sources;
+    return {
+      routePrefixes: (route) => view.routePrefixes(route),
+      normalisedPath: (text) => tail.normalisedPath(text),
+      loggedHeaders: () => tail.loggedHeaders(),
     };
   }
 
@@ -161,6 +186,15 @@ function status(view: NamespaceView): NextResponse {
   return () => ({ code: 200, body });
 }
 
+/** Leaves out the oldest requests until the response fits into the query's status. */
+function fittingHistory(history: ReplicaHistory, maxBytes: number): string {
+  const body = JSON.stringify([history]);
+  const { length } = history.entries;
+  return length === 0 || encodedLength(body) <= maxBytes
+    ? body
+    : fittingHistory(withNewest(history, Math.floor(length / 2)), maxBytes);
+}
+
 async function replyOf(handler: Handler, url: URL): Promise<NextResponse> {
   const { status: code, body } = await handler(url, {});
   return () => ({ code, body: body.trim() });
@@ -174,6 +208,6 @@ function refusal(code: number, body: string): NextResponse {
 function problemOf(problem: string, { namespace, view, url }: Request): string {
   const route = url.searchParams.get('route') ?? '';
   return route !== '' && !view.routePrefixes(route)
-    ? `The route must be NAME or [KIND/]${namespace}/NAME, where KIND is HTTPRoute, GRPCRoute or Ingress.`
+    ? `The route must be NAME or [KIND/]${namespace}/NAME, where KIND is Ingress or a kind of route, such as HTTPRoute.`
     : problem;
 }

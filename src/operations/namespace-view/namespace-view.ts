@@ -19,10 +19,13 @@ import { routeKeyPrefixes } from '../diagnostics/object-ids.js';
 import type { AdviceRequest } from '../management/advice-handlers.js';
 import type { Advice } from '../management/api/advice.js';
 import type { CacheReport } from '../management/api/cache.js';
+import type { ReplicaHistory } from '../management/api/history.js';
 import { errorShareText, type Problem } from '../management/api/overview.js';
 import type { BackendView, ExplainedResponse, Explanation, RuleView } from '../management/api/routes.js';
+import type { ReplicaTop } from '../management/api/top.js';
 import type { CacheView } from '../management/cache-handler.js';
 import type { ExplainedRequest } from '../management/explained-request.js';
+import type { HistoryQuery } from '../management/history-handler.js';
 import { ForeignNames } from './foreign-names.js';
 import { gapProblems } from './gap-problems.js';
 import { servedIn } from './served-in.js';
@@ -44,6 +47,7 @@ export class NamespaceView {
   readonly #own: Served;
   readonly #names: ForeignNames;
   readonly #gaps: readonly Problem[];
+  readonly #createdAtMs: number;
 
   constructor(namespace: string, all: OperatorView, served: Served) {
     this.#namespace = namespace;
@@ -51,6 +55,8 @@ export class NamespaceView {
     this.#own = servedIn(namespace, served);
     this.#names = new ForeignNames(namespace, served.cluster, this.#own);
     this.#gaps = gapProblems(namespace, served.cluster);
+    this.#createdAtMs =
+      Date.parse(served.cluster.Namespace.get(namespace)?.metadata.creationTimestamp ?? '') || 0;
   }
 
   /** Whether this installation serves any object of the namespace, or cannot tell. */
@@ -133,10 +139,12 @@ export class NamespaceView {
     const { atMs, client, method, host, path, status, countsAs, durationMs, backendMs, bytes } = entry;
     const { requestId, traceId, route, rule, endpoint, cache, grpcStatus, cause, error, waf, wouldDeny } =
       entry;
-    const isForeign = endpoint !== undefined && !this.#isOwn(entry.upstream);
+    const { protocol, receivedBytes, user, backend } = entry;
+    const isForeign = endpoint !== undefined && !this.#isOwn(backend);
     return {
       ...{ atMs, client, method, host, path, status, durationMs, bytes },
       ...defined({ backendMs, requestId, traceId, route, rule, cache, grpcStatus, cause, countsAs }),
+      ...defined({ protocol, receivedBytes, user, backend: backend && this.#mask(backend) }),
       ...(!isForeign &&
         defined({
           endpoint,
@@ -144,6 +152,25 @@ export class NamespaceView {
         })),
       ...defined({ waf: waf && this.#finding(waf), wouldDeny: wouldDeny?.map(this.#mask) }),
     };
+  }
+
+  /** A namespace does not inherit the requests of an earlier one that had its name. */
+  historyQuery({ filter, sinceMs, untilMs }: HistoryQuery): HistoryQuery {
+    return { filter: this.tailFilter(filter), sinceMs: Math.max(sinceMs, this.#createdAtMs), untilMs };
+  }
+
+  history(history: ReplicaHistory): ReplicaHistory {
+    const { replica, isOff, startedAtMs, sinceMs, evicted, entries, omitted, repeats } = history;
+    return {
+      ...{ replica, ...defined({ isOff }), startedAtMs, sinceMs, evicted, omitted, repeats },
+      entries: entries.map((entry) => this.tailEntry(entry)),
+    };
+  }
+
+  /** The figures of a shared backend count only the requests of the namespace's routes. */
+  top({ replica, seconds, pairs }: ReplicaTop): ReplicaTop {
+    const own = pairs.filter(({ route }) => this.#isOwn(route));
+    return { replica, seconds, pairs: own.map((pair) => ({ ...pair, backend: this.#mask(pair.backend) })) };
   }
 
   adviceRequest({ durationMs, routePrefixes }: AdviceRequest): AdviceRequest {

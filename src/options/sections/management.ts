@@ -7,6 +7,7 @@ import {
   readName,
   readText,
   readWait,
+  sizeFrom,
 } from '../../shared/formats/options/readers.js';
 
 /** The management port and the shutdown settings. */
@@ -19,6 +20,8 @@ export interface ManagementOptions {
   readonly tokenFile: string | undefined;
   /** Whether the tokens of Kubernetes users can authorize actions too. */
   readonly kubernetesTokens: boolean;
+  /** The memory for the history of the tail. 0 turns it off. */
+  readonly historyBytes: number;
   readonly shutdownDelayMs: number;
   readonly drainTimeoutMs: number;
 }
@@ -46,6 +49,11 @@ export const managementSection = section(
       meaning:
         'Also accepts Kubernetes tokens of users who can create CachePurges. Requires the ClusterRole `system:auth-delegator`.',
     }),
+    history_size_bytes: value(sizeFrom(0), {
+      default: '16Mi',
+      meaning:
+        'The memory in which each replica keeps [failed and slow requests](../guides/kubectl-plugin.md#find-a-past-error) for `tail --since`. 0 turns the history off.',
+    }),
     shutdown_delay: value(readWait, {
       default: '0s',
       isLive: true,
@@ -63,6 +71,7 @@ export const managementSection = section(
     port: given.listen_port,
     tokenFile: given.token_file,
     kubernetesTokens: given.kubernetes_tokens,
+    historyBytes: given.history_size_bytes,
     shutdownDelayMs: given.shutdown_delay,
     drainTimeoutMs: given.shutdown_drain_timeout,
   }),

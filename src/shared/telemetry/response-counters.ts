@@ -29,7 +29,11 @@ const OUTCOMES = [
 ] as const;
 export type Outcome = (typeof OUTCOMES)[number];
 
-const ROW = OUTCOME_COUNTS + OUTCOMES.length;
+// No metric has these three, which are for `top`.
+const SENT_BYTES = OUTCOME_COUNTS + OUTCOMES.length;
+const CACHE_REQUESTS = SENT_BYTES + 1;
+const CACHE_HITS = CACHE_REQUESTS + 1;
+const ROW = CACHE_HITS + 1;
 
 /** One more row is shared by the pairs beyond the limit. */
 export const RESPONSE_BYTES = (MAX_ROUTE_BACKENDS + 1) * ROW * Float64Array.BYTES_PER_ELEMENT;
@@ -41,6 +45,11 @@ export interface ResponseCounts {
   durationSum: number;
   /** One for each of {@link RESPONSE_BUCKETS}, and one for slower requests. Not cumulative. */
   readonly durationBuckets: number[];
+  /** Of response bodies. */
+  sentBytes: number;
+  /** Requests to rules with caching enabled, and the hits among them. */
+  cacheRequests: number;
+  cacheHits: number;
 }
 
 /** 1 to 5. RFC 9110 section 15 treats a status above 599 as a server error. */
@@ -57,7 +66,7 @@ export class ResponseCounters {
     this.#statuses = new Uint16Array(memory, byteOffset);
   }
 
-  count(row: number, status: number, durationMs: number): void {
+  count(row: number, status: number, durationMs: number, sentBytes: number): void {
     const cells = this.#cells;
     const base = row * ROW;
     const seconds = durationMs / 1000;
@@ -67,6 +76,14 @@ export class ResponseCounters {
     cells[ofStatus] = (cells[ofStatus] ?? 0) + 1;
     cells[base + BUCKETS + bucket] = (cells[base + BUCKETS + bucket] ?? 0) + 1;
     cells[base + DURATION_SUM] = (cells[base + DURATION_SUM] ?? 0) + seconds;
+    cells[base + SENT_BYTES] = (cells[base + SENT_BYTES] ?? 0) + sentBytes;
+  }
+
+  countCacheRequest(row: number, isHit: boolean): void {
+    const cells = this.#cells;
+    const base = row * ROW;
+    cells[base + CACHE_REQUESTS] = (cells[base + CACHE_REQUESTS] ?? 0) + 1;
+    if (isHit) cells[base + CACHE_HITS] = (cells[base + CACHE_HITS] ?? 0) + 1;
   }
 
   countOutcome(row: number, outcome: Outcome): void {
@@ -99,6 +116,9 @@ export class ResponseCounters {
     }
     for (let index = 0; index < CLASSES; index++) add(`${index + 1}xx`, at(CLASS_COUNTS + index));
     sum.durationSum += at(DURATION_SUM);
+    sum.sentBytes += at(SENT_BYTES);
+    sum.cacheRequests += at(CACHE_REQUESTS);
+    sum.cacheHits += at(CACHE_HITS);
     for (let bucket = 0; bucket <= RESPONSE_BUCKETS.length; bucket++)
       sum.durationBuckets[bucket] = (sum.durationBuckets[bucket] ?? 0) + at(BUCKETS + bucket);
   }

@@ -31,7 +31,14 @@ export function* routeResponses(
     const zeros = zerosOf(name);
     if (blocks.length === 0 && zeros.length === 0) continue;
     const statuses = new Map(zeros.map((status) => [status, 0]));
-    const counts: ResponseCounts = { statuses, durationSum: 0, durationBuckets: [] };
+    const counts: ResponseCounts = {
+      statuses,
+      durationSum: 0,
+      durationBuckets: [],
+      sentBytes: 0,
+      cacheRequests: 0,
+      cacheHits: 0,
+    };
     for (const { responses } of blocks) responses.addTo(counts, row);
     const total = (outcome: Outcome): number =>
       blocks.reduce((sum, { responses }) => sum + responses.readOutcome(row, outcome), 0);

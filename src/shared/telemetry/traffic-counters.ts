@@ -52,6 +52,8 @@ export const CACHE_STATUSES = [
 export type CacheStatus = (typeof CACHE_STATUSES)[number];
 /** The results that count for the hit ratio. */
 export const CACHE_HITS: readonly CacheStatus[] = ['hit', 'nchit', 'rhit', 'phit', 'proxy-hit'];
+/** The hits for which no backend revalidated the response. The dashboard and `top` show their share. */
+export const DIRECT_HITS: readonly string[] = CACHE_HITS.filter((status) => status !== 'rhit');
 const STATUS_WORDS: readonly string[] = CACHE_STATUSES;
 const ERROR = STATUS_WORDS.indexOf('error');
 const PROXY_ONLY = STATUS_WORDS.indexOf('proxy-only');

@@ -10,6 +10,7 @@ import { explainCommand, type ExplainOptions } from './explain-command.js';
 import type { ManagementAccess } from './query-management.js';
 import { countBad, statusCommand, type StatusOptions } from './status-command.js';
 import { tailCommand, type TailOptions, withTailFilters } from './tail-command.js';
+import { topCommand, type TopOptions } from './top-command.js';
 import { tuneWafCommand, type TuneWafOptions, withTuneWafFlags } from './tune-waf-command.js';
 
 export interface GatewayLocator<Flags> {
@@ -81,12 +82,21 @@ export function addQueryCommands<Flags>(program: Command, locator: GatewayLocato
       print(flags, (access) => tuneWafCommand(policy, { ...flags, ...access })),
   );
   withTailFilters(
-    namespaced('tail', 'stream requests as they finish, with rule, endpoint, cache result and duration'),
+    namespaced(
+      'tail',
+      'stream requests as they finish, or with --since print the failed and slow ones of the past',
+    ),
   )
     .addOption(formats('output format', 'text', 'json'))
     .action((flags: Flags & TailOptions) =>
       connect(flags, (access) => tailCommand({ ...flags, ...access }, terminal())),
     );
+  namespaced('top', 'compare the requests, errors, latency and hit ratio of routes and backends')
+    .addOption(
+      new Option('--by <subject>', 'what each row sums up').choices(['route', 'backend']).default('route'),
+    )
+    .addOption(formats('output format', 'text', 'json'))
+    .action((flags: Flags & TopOptions) => print(flags, (access) => topCommand({ ...flags, ...access })));
 }
 
 function defineExplain<Flags>(command: Command, { connect, explainFiles }: GatewayLocator<Flags>): void {

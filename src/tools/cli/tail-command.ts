@@ -1,10 +1,13 @@
 import type { Command } from 'commander';
 
-import { GRPC_CODES } from '../../shared/formats/http/grpc-status.js';
 import { CAUSES, isCauseId } from '../../shared/causes/causes.js';
 import { TAIL_ENTRIES_PER_SECOND, type TailEntry } from '../../shared/ir/tail.js';
-import type { WafFinding } from '../../shared/ir/waf-finding.js';
-import { countText, latencyText } from '../../operations/management/api/format.js';
+import {
+  historyNotes,
+  mergeHistories,
+  type ReplicaHistory,
+} from '../../operations/management/api/history.js';
+import { countText } from '../../operations/management/api/format.js';
 import {
   SAMPLE_ENTRIES,
   SAMPLE_INTERVAL_MS,
@@ -13,8 +16,13 @@ import {
 } from '../../operations/management/api/tail.js';
 import { messageOf, OperatorError, usageError } from '../../shared/util/errors.js';
 import { collect } from './command-line.js';
-import { type ManagementAccess, ManagementRefusal, requestManagement } from './query-management.js';
-import { printable } from './terminal-text.js';
+import {
+  type ManagementAccess,
+  ManagementRefusal,
+  queryManagement,
+  requestManagement,
+} from './query-management.js';
+import { describeEntry } from './tail-line.js';
 
 export interface TailOptions extends ManagementAccess {
   /** Of a route that is given by its name alone. */
@@ -28,6 +36,8 @@ export interface TailOptions extends ManagementAccess {
   readonly header?: readonly string[];
   readonly id?: string;
   readonly slowerThan?: string;
+  readonly since?: string;
+  readonly until?: string;
   readonly output?: string;
 }
 
@@ -55,23 +65,63 @@ export function withTailFilters(command: Command): Command {
       collect,
     )
     .option('--id <id>', 'only this X-Request-ID')
-    .option('--slower-than <duration>', 'only requests that took longer, such as 500ms');
+    .option('--slower-than <duration>', 'only requests that took longer, such as 500ms')
+    .option('--since <time>', 'print the failed and slow requests since 12h or 2027-01-09T10:40Z, and exit')
+    .option('--until <time>', 'like --since, for the end of the period');
 }
 
-/** `trickster-gateway tail`: prints finished requests until the reader leaves. Rejects if the gateway ends the stream. */
-export async function tailCommand(options: TailOptions, { print, warn }: TailOutput): Promise<void> {
+/** `trickster-gateway tail` */
+export function tailCommand(options: TailOptions, output: TailOutput): Promise<void> {
+  return (options.since ?? options.until) === undefined
+    ? follow(options, output)
+    : printHistory(options, output);
+}
+
+/** The notes come last, because a long list would scroll them out of sight. */
+async function printHistory(options: TailOptions, { print, warn }: TailOutput): Promise<void> {
+  const path = `/trickster/history?${filterParameters(options).toString()}`;
+  const histories = await queryManagement<readonly ReplicaHistory[]>(options, path, Array.isArray).catch(
+    asUsageError,
+  );
+  const { lines, omitted } = mergeHistories(histories);
+  const explained = new Set<string>();
+  for (const line of lines)
+    if (!print(options.output === 'json' ? JSON.stringify(line) : describeEntry(line, isoTime(line.atMs))))
+      return;
+  if (options.output !== 'json') for (const line of lines) explainOnce(line, explained, warn);
+  const [first] = lines;
+  if (omitted > 0) {
+    const hint = first ? `, or --until ${isoTime(first.atMs)}` : '';
+    warn(`${countText(omitted, 'earlier request')} left out. Add a filter${hint}.`);
+  } else if (!first) warn('No request in the history matches.');
+  for (const note of historyNotes(histories, isoTime)) warn(note);
+}
+
+function isoTime(atMs: number): string {
+  return new Date(atMs).toISOString();
+}
+
+function asUsageError(error: unknown): never {
+  throw error instanceof ManagementRefusal && error.status === 400 ? usageError(error.reason) : error;
+}
+
+/** Prints finished requests until the reader leaves. Rejects if the gateway ends the stream. */
+async function follow(options: TailOptions, { print, warn }: TailOutput): Promise<void> {
   const { output } = options;
   const path = `/trickster/tail?${filterParameters(options).toString()}`;
-  const { body } = await requestManagement(options, path, {}).catch((error: unknown) => {
-    throw error instanceof ManagementRefusal && error.status === 400 ? usageError(error.reason) : error;
-  });
+  const { body } = await requestManagement(options, path, {}).catch(asUsageError);
   warn('Waiting for requests. Press Ctrl-C to stop.');
   const explained = new Set<string>();
   try {
     for await (const line of body ? tailLines(body) : []) {
       if ('dropped' in line) warn(describeSkipped(line));
       else if (!('status' in line)) warn(`${line.replica}: ${line.error}`);
-      else if (!print(output === 'json' ? JSON.stringify(line) : describeEntry(line))) return;
+      else if (
+        !print(
+          output === 'json' ? JSON.stringify(line) : describeEntry(line, isoTime(line.atMs).slice(11, 23)),
+        )
+      )
+        return;
       else if (output !== 'json') explainOnce(line, explained, warn);
     }
   } catch (cause) {
@@ -92,7 +142,7 @@ function describeSkipped({ replica, dropped, isSample }: Extract<TailLine, { dro
 }
 
 function filterParameters(options: TailOptions): URLSearchParams {
-  const { host, route = '', status, path, client, user, header, id, slowerThan } = options;
+  const { host, route = '', status, path, client, user, header, id, slowerThan, since, until } = options;
   const filters = {
     host,
     route: withNamespace(route, options.namespace),
@@ -103,6 +153,8 @@ function filterParameters(options: TailOptions): URLSearchParams {
     header,
     id,
     'slower-than': slowerThan,
+    since,
+    until,
   };
   return new URLSearchParams(
     Object.entries(filters).flatMap(([name, values = []]) =>
@@ -120,53 +172,6 @@ function explainOnce(
   explained.add(cause);
   const { fix, standaloneFix = fix } = CAUSES[cause];
   warn(`Fix for ${cause}: ${isStandalone ? standaloneFix : fix}`);
-}
-
-function describeEntry(entry: TailEntry & { readonly replica: string }): string {
-  const { atMs, status, durationMs, cache = '-', method, host, path } = entry;
-  const { route, rule, endpoint, client, replica, grpcStatus, cause, error, waf, wouldDeny } = entry;
-  const fields = Object.entries({
-    route,
-    rule,
-    endpoint,
-    backendMs: entry.backendMs,
-    client: client || undefined,
-    requestId: entry.requestId,
-    traceId: entry.traceId,
-    replica,
-    grpc: grpcStatus === undefined ? undefined : GRPC_CODES[grpcStatus],
-    cause,
-    error: error && JSON.stringify(error),
-    wouldDeny: wouldDeny?.join(','),
-    ...(waf && describeFinding(waf)),
-  });
-  return printable(
-    [
-      new Date(atMs).toISOString().slice(11, 23),
-      status === 0 ? '  -' : status,
-      latencyText(durationMs).replace(' ', '').padStart(7),
-      cache.padEnd(5),
-      method === '' ? '- ' : `${method} ${host}${path} `,
-      ...fields.flatMap(([name, value]) => (value === undefined ? [] : `${name}=${value}`)),
-    ].join(' '),
-  );
-}
-
-function describeFinding({
-  result,
-  id,
-  matches,
-  exclusion,
-  problem,
-}: WafFinding): Record<string, string | undefined> {
-  const causes = matches.flatMap(({ rule, field }) => (field === undefined ? [] : `${rule}@${field}`));
-  return {
-    waf: result,
-    waf_id: id,
-    waf_rules: causes.join(',') || undefined,
-    waf_exclusion: exclusion && JSON.stringify(exclusion),
-    waf_problem: problem && JSON.stringify(problem),
-  };
 }
 
 function withNamespace(route: string, namespace = 'default'): string {

@@ -17,6 +17,8 @@ import {
 import { parseOptions } from '../../../src/options/parse-options.js';
 import { parseSize } from '../../../src/shared/util/text/size.js';
 
+const { historyBytes } = parseOptions('{}', 'test').management;
+
 describe('the sizing rule of the manual', () => {
   const page = readFileSync(new URL('../../../docs/reference/sizing.md', import.meta.url), 'utf8');
   const rows = /^\| For \| Once [^]*?\n\n/m
@@ -33,14 +35,15 @@ describe('the sizing rule of the manual', () => {
 
   it('lists the same costs as the memory estimate', () => {
     const costs = rows
-      .slice(0, -3)
+      .filter(([once]) => once !== 'Itssize')
+      .slice(0, -2)
       .map((cells) => cells.slice(0, 2).map((cell) => (parseSize(cell) ?? 0) / 1024));
     expect(costs).to.deep.equal(Object.values(MEMORY_COSTS).map(({ process, worker }) => [process, worker]));
   });
 
   it('has an example whose result equals the memory estimate', () => {
     const [rules = 0, locations = 0, routes = 0, backends = 0, controls = 0, certificates = 0, patterns = 0] =
-      rows.slice(2).map((cells) => Number(cells[2]));
+      rows.slice(3).map((cells) => Number(cells[2]));
     const { total } = estimateMemory({
       size: {
         rules,
@@ -54,6 +57,7 @@ describe('the sizing rule of the manual', () => {
         hasFirewall: false,
       },
       caches: { default: { maxSizeBytes: 2 ** 29, maxObjectSizeBytes: 0 } },
+      historyBytes,
       workers: 4,
       inspectors: { count: 10, isDefault: true },
     });
@@ -78,6 +82,7 @@ describe('the sizing rule of the manual', () => {
         caches: {
           default: { maxSizeBytes: defaultCacheBytes({ cores, memoryBytes }), maxObjectSizeBytes: 0 },
         },
+        historyBytes,
         workers: cores,
         inspectors: { count: 10, isDefault: true },
       });
@@ -104,6 +109,7 @@ describe('the memory estimate with a firewall', () => {
     return {
       size: { ...counts, usedCaches: ['default'], hasFirewall: true },
       caches: { default: { maxSizeBytes, maxObjectSizeBytes: 0 } },
+      historyBytes,
       workers,
       inspectors: inspectorsOf(engine, limits, workers),
     };

@@ -8,8 +8,8 @@ export const MAX_QUERY_SECONDS = 3600;
 export const TricksterQuerySchema = namespaced('TricksterQuery', 'trickstercache.org/v1alpha1', {
   spec: Type.Object(
     {
-      command: oneOf(['status', 'explain', 'tail', 'cache', 'advise'], {
-        description: 'The command of kubectl trickster.',
+      command: oneOf(['status', 'explain', 'tail', 'history', 'top', 'cache', 'advise'], {
+        description: 'The command of kubectl trickster. history is tail --since.',
       }),
       parameters: Type.Optional(
         Type.String({

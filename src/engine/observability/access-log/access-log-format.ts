@@ -128,6 +128,15 @@ export function headersIn(texts: readonly string[], letter: 'i' | 'o'): readonly
   return [...new Set(tokens.map(([, name = '']) => name.toLowerCase()))];
 }
 
+/** The request headers that `access_log.fields` names. The tail can filter by these alone. */
+export function fieldHeadersOf({
+  fields = {},
+}: {
+  readonly fields?: Readonly<Record<string, string>>;
+}): readonly string[] {
+  return headersIn(Object.values(fields), 'i');
+}
+
 function compileTokens<R>(values: RecordValues<R>, text: string, escape: Escape): AccessLogFormat<R> {
   const parts: { readonly literal: string; readonly write: AccessLogFormat<R> }[] = [];
   let end = 0;

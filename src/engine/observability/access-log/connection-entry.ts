@@ -2,38 +2,13 @@
  * What the access log writes for a TCP or TLS connection or a UDP session. The line has the format of the requests' lines,
  * so each value keeps the shape that parsers expect: a status has three digits, and a request line has three words.
  */
-import type { CauseId } from '../../../shared/causes/causes.js';
 import { parseObjectKey, routeObjectOf } from '../../../shared/formats/object-keys.js';
 import { ASN, COUNTRY, type GeoField } from '../../../shared/ir/geoip.js';
 import { authorityOf } from '../../pipeline/exchange/attempts/endpoint-names.js';
 import { locate } from '../../pipeline/exchange/client-address/client-location.js';
-import type { ConnectionRecord } from '../../pipeline/exchange/connection-record.js';
+import { type ConnectionRecord, statusOfConnection } from '../../pipeline/exchange/connection-record.js';
 import { clfTime, durationIn, isoTime } from './access-log-tokens.js';
 import { type JsonEntry, known, rounded } from './json-entry.js';
-
-/** The codes of `$status` in nginx's stream module. Any other cause ends a connection that was relayed, which has 200. */
-const STATUS_BY_CAUSE: Readonly<Partial<Record<CauseId, number>>> = {
-  'proxy-header-invalid': 400,
-  'proxy-header-timeout': 400,
-  'tls-handshake-failed': 400,
-  'tls-handshake-timeout': 400,
-  'address-denied': 403,
-  'address-list-invalid': 500,
-  'tls-no-listener': 502,
-  'tcp-no-backend': 502,
-  'tcp-connect-failed': 502,
-  'udp-no-endpoint': 502,
-  'udp-endpoint-unreachable': 502,
-  'connections-limit': 503,
-  'memory-limit': 503,
-  'open-files-share': 503,
-  'udp-sessions-limit': 503,
-  'udp-no-socket': 503,
-};
-
-function statusOfConnection({ cause }: Pick<ConnectionRecord, 'cause'>): number {
-  return (cause && STATUS_BY_CAUSE[cause]) ?? 200;
-}
 
 type Value = (record: ConnectionRecord, time: Date, argument: string) => string | number | undefined;
 

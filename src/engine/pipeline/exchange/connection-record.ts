@@ -53,3 +53,27 @@ export interface ConnectionObserver {
   /** Called once for each connection or session. It must not throw. The record does not change afterwards. */
   onConnectionEnd(record: ConnectionRecord): void;
 }
+
+/** The codes of `$status` in nginx's stream module. Any other cause ends a connection that was relayed, which has 200. */
+const STATUS_BY_CAUSE: Readonly<Partial<Record<CauseId, number>>> = {
+  'proxy-header-invalid': 400,
+  'proxy-header-timeout': 400,
+  'tls-handshake-failed': 400,
+  'tls-handshake-timeout': 400,
+  'address-denied': 403,
+  'address-list-invalid': 500,
+  'tls-no-listener': 502,
+  'tcp-no-backend': 502,
+  'tcp-connect-failed': 502,
+  'udp-no-endpoint': 502,
+  'udp-endpoint-unreachable': 502,
+  'connections-limit': 503,
+  'memory-limit': 503,
+  'open-files-share': 503,
+  'udp-sessions-limit': 503,
+  'udp-no-socket': 503,
+};
+
+export function statusOfConnection({ cause }: Pick<ConnectionRecord, 'cause'>): number {
+  return (cause && STATUS_BY_CAUSE[cause]) ?? 200;
+}

@@ -84,6 +84,9 @@ export interface ExchangeRecord extends ReceivedRequest {
   readonly detail: string;
 }
 
+/** 499 is what many proxies log if the client has disconnected before a response. */
+export const CLIENT_CLOSED = 499;
+
 /** One attempt at a backend. */
 export interface AttemptRecord {
   readonly endpoint: UpstreamEndpoint;

@@ -1,3 +1,6 @@
+import { parseObjectKey } from '../../../shared/formats/object-keys.js';
+import type { VirtualHost } from '../../../shared/ir/http.js';
+import { perObject } from '../../../shared/util/lazy.js';
 import type { Server } from '../../../shared/ir/listener.js';
 import type { DownstreamContext } from '../exchange/downstream/downstream.js';
 import { MISDIRECTED, NO_ROUTE } from '../exchange/route/route-status.js';
@@ -72,7 +75,22 @@ export class TableRouter implements Router {
     const server = this.#tables.listener(listener)?.servers.find(hostname)?.server;
     return server ? server.listeners.join() : listener;
   }
+
+  /** The only namespace that serves a hostname on a socket, if there is one. */
+  ownerOf(listener: string, hostname: string): string | undefined {
+    const host = this.#tables.listener(listener)?.servers.find(hostname)?.hosts.find(hostname)?.virtualHost;
+    const namespaces = host && namespacesOf(host);
+    return namespaces?.length === 1 ? namespaces[0] : undefined;
+  }
 }
+
+/** Only the routes that name the host most specifically count. Nobody has a host that grants divide, or all hosts. */
+const namespacesOf = perObject(
+  ({ hostname, routes, precedence, grantedPaths }: VirtualHost): readonly string[] =>
+    hostname === '' || grantedPaths
+      ? []
+      : [...new Set((precedence?.[0] ?? routes).map((key) => parseObjectKey(key).namespace))],
+);
 
 /** The `sniServer` of a connection that may no longer serve any host. */
 export const NO_SERVER = '(none)';

@@ -12,6 +12,7 @@ import type { ListenerOutcome } from '../../../shared/ir/proxy-engine.js';
 import type { TrafficCounters } from '../../../shared/telemetry/traffic-counters.js';
 import { doInBatches } from '../../../shared/util/async/steps.js';
 import { sum } from '../../../shared/util/collections/collections.js';
+import { fieldHeadersOf } from '../../observability/access-log/access-log-format.js';
 import { AccessLogWriter } from '../../observability/access-log/access-log-writer.js';
 import { LogForwarder } from '../../observability/access-log/log-forwarder.js';
 import type { CacheAdministration } from '../../cache/admin/cache-administration.js';
@@ -25,6 +26,7 @@ import { evictIdle } from '../../base/time/idle-connections.js';
 import { TimerWheel } from '../../base/time/timer-wheel.js';
 import type { ConnectionStates } from '../../observability/nginx/connection-states.js';
 import { NginxRecorder } from '../../observability/nginx/nginx-recorder.js';
+import { TailObserver } from '../../observability/tail/tail-observer.js';
 import { RequestTracing } from '../../observability/tracing/request-tracing.js';
 import { BufferPool } from '../../transport/buffer-pool.js';
 import { GEO_CONTENTS, TICKET_KEYS, UNHEALTHY_ADDRESSES } from './topics.js';
@@ -45,7 +47,6 @@ import { Http3Plane } from './http3-plane.js';
 import { HTTP3_UNAVAILABLE } from './http3-problems.js';
 import { ListenerRuntimes } from './listener-runtimes.js';
 import { MemoryGuard, type NamespaceTest } from './memory-guard.js';
-import { RequestTail } from './request-tail.js';
 import { Revisions } from './revisions.js';
 import { StreamPlane } from './stream-plane.js';
 import { ThreadCaches } from './thread-caches.js';
@@ -62,6 +63,7 @@ export class DataPlane {
   readonly #init: DataPlaneInit;
   readonly #wheel = new TimerWheel();
   readonly #tracing: RequestTracing;
+  readonly #tail: TailObserver;
   readonly #observer: TrafficObserver;
   readonly #caches: ThreadCaches;
   readonly #http: HttpPlane;
@@ -86,7 +88,8 @@ export class DataPlane {
     this.nginxRecorder = options.nginxMetrics === true ? new NginxRecorder() : undefined;
     const failovers = new FailoverWatch(bus);
     const watches = { backends, failovers, rules: new RuleWatch(bus), nginx: this.nginxRecorder };
-    this.#observer = new TrafficObserver(counters, watches, this.#tracing, new RequestTail(bus));
+    this.#tail = new TailObserver(bus, (listener, hostname) => this.#http.ownerOf(listener, hostname));
+    this.#observer = new TrafficObserver(counters, watches, this.#tracing, this.#tail);
     this.#unwatchCauses = recordCauses(this.#observer, new CauseLog(logger));
     this.#caches = new ThreadCaches(init, () => this.#revisions.policies());
     this.adjust(options);
@@ -159,6 +162,7 @@ export class DataPlane {
       accessLog.tracer === undefined ? undefined : new LogForwarder(this.#init.bus, accessLog.tracer);
     const sink = this.#init.accessLogSink ?? this.#logForwarder;
     this.#observer.setAccessLog(accessLog.enabled ? new AccessLogWriter(accessLog, sink) : undefined);
+    this.#tail.history.headers = fieldHeadersOf(accessLog);
     this.#caches.adjust(negativeCaches);
   }
 

@@ -101,6 +101,11 @@ export class HttpPlane {
     return this.#controls.slotsFor();
   }
 
+  /** The only namespace that serves a hostname on a socket, if there is one. */
+  ownerOf(listener: string, hostname: string): string | undefined {
+    return this.#router.ownerOf(listener, hostname);
+  }
+
   /** Compiles the rules of the tables. Their upstreams must already exist. */
   compile(tables: ConfigurationTables): Steps<RoutingTables<RuleEntry>> {
     this.#compiling = tables;

@@ -1,9 +1,7 @@
 /** Decides what a client got. The metrics, `status`, the dashboard and the tail all judge a request by this. */
 import type { Outcome } from '../../../shared/telemetry/response-counters.js';
-import type { ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
+import { CLIENT_CLOSED, type ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
 
-/** 499 is what many proxies log if the client has disconnected before a response. */
-export const CLIENT_CLOSED = 499;
 const BAD_GATEWAY = 502;
 /** A client that leaves sooner has cancelled its request, which says nothing about the backend. */
 const MIN_WAIT_MS = 500;

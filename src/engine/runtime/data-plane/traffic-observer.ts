@@ -1,22 +1,26 @@
-import { type CauseId, CAUSES, type RefusalId } from '../../../shared/causes/causes.js';
+import type { CauseId, RefusalId } from '../../../shared/causes/causes.js';
 import type { ConnectionObserver, ConnectionRecord } from '../../pipeline/exchange/connection-record.js';
 import type { DownstreamContext } from '../../pipeline/exchange/downstream/downstream.js';
-import type { ExchangeObserver, ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
+import {
+  CLIENT_CLOSED,
+  type ExchangeObserver,
+  type ExchangeRecord,
+} from '../../pipeline/exchange/exchange-record.js';
 import { MESSAGE_CAUSES } from '../../../shared/causes/message-causes.js';
 import { type CausePeer, reportCause } from '../../../shared/causes/report-cause.js';
 import type { Failure } from '../../pipeline/exchange/gateway-responses/failure.js';
-import type { TrafficCounters } from '../../../shared/telemetry/traffic-counters.js';
+import { DIRECT_HITS, type TrafficCounters } from '../../../shared/telemetry/traffic-counters.js';
 import type { UpstreamFailure } from '../../pipeline/exchange/backend/upstream-failure.js';
 import type { NginxRecorder } from '../../observability/nginx/nginx-recorder.js';
+import type { TailObserver } from '../../observability/tail/tail-observer.js';
 import type { RequestTracing } from '../../observability/tracing/request-tracing.js';
 import type { BackendWatch } from './backend-watch.js';
 import type { ConfigurationDelta } from './configuration-delta.js';
 import type { FailoverWatch } from './failover-watch.js';
-import type { RequestTail } from './request-tail.js';
 import type { RuleWatch } from './rule-watch.js';
 import type { RuleInfo } from '../../pipeline/exchange/route/rule-info.js';
 import { recordOfRejected } from './rejected-request.js';
-import { CLIENT_CLOSED, countedStatusOf, latencyMsOf, outcomeOf } from './request-outcome.js';
+import { countedStatusOf, latencyMsOf, outcomeOf } from './request-outcome.js';
 
 /** Gets one line of the access log for each exchange, and for each connection of a TCP, TLS or UDP route. */
 export interface AccessLog {
@@ -58,7 +62,7 @@ export class TrafficObserver implements ExchangeObserver, ConnectionObserver {
   readonly #rules: RuleWatch;
   readonly #failovers: FailoverWatch | undefined;
   readonly #tracing: Pick<RequestTracing, 'add'>;
-  readonly #tail: RequestTail;
+  readonly #tail: TailObserver;
   #accessLog: AccessLog | undefined;
   readonly #rows = new Map<string, number>();
   readonly #routes = new Map<string, CounterRow>();
@@ -74,7 +78,7 @@ export class TrafficObserver implements ExchangeObserver, ConnectionObserver {
     counters: TrafficCounters,
     { backends, rules, failovers, nginx }: Watches,
     tracing: Pick<RequestTracing, 'add'>,
-    tail: RequestTail,
+    tail: TailObserver,
   ) {
     this.#tail = tail;
     this.#counters = counters;
@@ -127,23 +131,19 @@ export class TrafficObserver implements ExchangeObserver, ConnectionObserver {
     if (!this.#accessLog && !this.#tail.isActive) return;
     const record = recordOfRejected(context, { cause, status, detail });
     this.#accessLog?.write(record);
-    if (this.#tail.isActive) this.#tail.add(record, status);
+    this.#tail.addRequest(record, status, 0);
   }
 
-  /**
-   * Called for everything that `reportCause` reports. A cause with a status is shown as part of its request, and that of
-   * a relayed connection as part of its record.
-   */
+  /** Called for everything that `reportCause` reports. */
   onCause(cause: CauseId, peer: CausePeer | undefined, detail: string): void {
     this.#counters.countCause(cause);
-    if (peer?.isRelayed) return;
-    const { status, isRoutine } = CAUSES[cause];
-    if (this.#tail.isActive && status === undefined && !isRoutine) this.#tail.addClose(cause, peer, detail);
+    this.#tail.addClose(cause, peer, detail);
   }
 
   /** `onCause` has already counted the cause. */
   onConnectionEnd(record: ConnectionRecord): void {
     this.#accessLog?.writeConnection(record);
+    this.#tail.addConnection(record);
   }
 
   onAttemptFailed(record: ExchangeRecord, failure: UpstreamFailure): void {
@@ -170,7 +170,8 @@ export class TrafficObserver implements ExchangeObserver, ConnectionObserver {
     bytes.received = record.request.bytes + record.requestBytes;
     bytes.sent = record.responseBytes;
     const row = this.rowOf(record.context.listener);
-    this.#counters.countRequest(row, status, latencyMsOf(record), bytes);
+    const latencyMs = latencyMsOf(record);
+    this.#counters.countRequest(row, status, latencyMs, bytes);
     if (record.rule) this.#countRoute(record, record.rule.route, status);
     if (record.cacheResult === '') this.#counters.countUncached();
     else this.#counters.countCacheResult(record.cacheResult, bytes.sent);
@@ -178,7 +179,7 @@ export class TrafficObserver implements ExchangeObserver, ConnectionObserver {
     this.#nginx?.add(record);
     if (this.#accessLog && record.rule?.isUnlogged !== true) this.#accessLog.write(record);
     if (record.trace) this.#tracing.add(record);
-    if (this.#tail.isActive) this.#tail.add(record, status);
+    this.#tail.addRequest(record, status, latencyMs);
   }
 
   /** An invalid response is logged like an invalid request, so that its cause can be found without an access log. */
@@ -204,7 +205,9 @@ export class TrafficObserver implements ExchangeObserver, ConnectionObserver {
     if (record.grpc) counters.countGrpcStatus(row, record.grpc.code);
     const pair = ofBackends && pairRowOf(ofBackends, record.backend);
     if (pair === undefined) return;
-    counters.responses.count(pair, status, durationMs);
+    counters.responses.count(pair, status, durationMs, record.responseBytes);
+    if (record.cacheResult !== '')
+      counters.responses.countCacheRequest(pair, DIRECT_HITS.includes(record.cacheResult));
     const outcome = outcomeOf(record, status);
     if (outcome !== undefined) counters.responses.countOutcome(pair, outcome);
   }

@@ -125,3 +125,18 @@ export function sumById(entries: readonly NamedTraffic[]): readonly NamedTraffic
     sums.set(entry.id, combineCounts(sums.get(entry.id) ?? NO_TRAFFIC, entry, plus));
   return [...sums].map(([id, counts]) => ({ id, ...counts }));
 }
+
+/** In ms, interpolated within its bucket as by Prometheus's `histogram_quantile`. `bounds` are in seconds. */
+export function quantileMs(
+  q: number,
+  buckets: readonly number[],
+  bounds: readonly number[],
+): number | undefined {
+  let rank = q * buckets.reduce((sum, count) => sum + count, 0);
+  for (const [i, count] of buckets.entries()) {
+    const lower = bounds[i - 1] ?? 0;
+    if (count > 0 && rank <= count) return 1000 * (lower + ((bounds[i] ?? lower) - lower) * (rank / count));
+    rank -= count;
+  }
+  return undefined;
+}

@@ -77,6 +77,8 @@ export function serveMerged(
       mergeDetections(responses.map(({ value }) => value)),
     ),
     '/trickster/tail': (url) => mergedTail(replicas, url),
+    '/trickster/history': merged(concatenate),
+    '/trickster/top': merged(concatenate),
     '/trickster/advise': (url) => fromFirstReplica(queries, url),
     '/trickster/advice': (url) => fromFirstReplica(queries, url),
     ...dashboardFiles(),
@@ -108,6 +110,11 @@ export function merging(
       }
       return compactJson(merge([first, ...others], failures, url));
     };
+}
+
+/** For the routes that respond with one item for each replica. */
+export function concatenate(responses: Responses<readonly object[]>): readonly object[] {
+  return responses.flatMap(({ name, value }) => value.map((item) => ({ ...item, replica: name })));
 }
 
 export function mergedCache(merged: Merging): Handler {

@@ -19,7 +19,7 @@ import { messageOf } from '../../../shared/util/errors.js';
 import { parseDuration } from '../../../shared/util/text/duration.js';
 import type { ShownStatus } from '../status-rows.js';
 import { mergeExplanations, mergeStatuses } from './merge-objects.js';
-import { failureReply, mergedCache, mergeOverviews, merging } from './merged-server.js';
+import { concatenate, failureReply, mergedCache, mergeOverviews, merging } from './merged-server.js';
 import type { Failure, Responses, Results } from './replica-responses.js';
 import type { OpenQuery, TricksterQueries } from './trickster-queries.js';
 
@@ -55,6 +55,8 @@ export function serveNamespace(
     '/trickster/explain': merged('explain')(mergeExplanations),
     '/trickster/cache': mergedCache(merged('cache')),
     '/trickster/tail': (url) => tail(queries, url),
+    '/trickster/history': merged('history')(concatenate),
+    '/trickster/top': merged('top')(concatenate),
     '/trickster/advise': (url) => advise(queries, url),
   };
   return ManagementServer.listen({

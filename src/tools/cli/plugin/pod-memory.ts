@@ -50,7 +50,7 @@ function workersOf(container: unknown): number | undefined {
 
 export function checkPodMemory(
   configuration: ProxyConfiguration,
-  { engine, caches }: Options,
+  { engine, caches, management }: Options,
   pod: PodResources | undefined,
 ): { readonly severity: 'warning' | 'note'; readonly message: string } | undefined {
   if (!pod) return undefined;
@@ -59,6 +59,7 @@ export function checkPodMemory(
   const wanted = {
     size: new ConfigurationMeter().measure(configuration),
     caches,
+    historyBytes: management.historyBytes,
     workers: most,
     inspectors: inspectorsOf(engine, pod, most),
   };

@@ -46,6 +46,18 @@ commands:
     timeout: 60
     expect: ['Observed trickster-gateway-\S+ for', 'HTTPRoute e2e-.*/storefront: \d+ request']
     reject: [rival]
+  # The history and the figures of the last minutes.
+  - run: |
+      . "$REPOSITORY/test/e2e/cases/45-team-queries/users.sh"
+      request "http://any/page?status=503" --host shop.$CASE.test --at every --status 503
+      as edit "$(printed docs/guides/kubectl-plugin.md 'Find a past error' | sed "s/-n shop/-n $NAMESPACE/; s/ --user ann//")" 2>&1
+    expect: ['Z 503 .* GET shop\..*/page\?status=… .*backend=Service/e2e-', 'The history has the requests that failed']
+    reject: [rival]
+  - run: |
+      . "$REPOSITORY/test/e2e/cases/45-team-queries/users.sh"
+      as edit "$(printed docs/guides/kubectl-plugin.md 'Compare routes and backends' | sed "s/-n shop/-n $NAMESPACE/")"
+    expect: ['REQ/S', '% .* HTTPRoute e2e-.*/storefront']
+    reject: [rival]
   # The plugin deletes its queries, also when it is interrupted.
   - run: . "$REPOSITORY/test/e2e/cases/45-team-queries/users.sh"; as edit "timeout 8 $(guide 3)" || true
     expect: [Waiting for requests]

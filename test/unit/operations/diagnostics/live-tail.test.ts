@@ -3,11 +3,10 @@ import { PassThrough } from 'node:stream';
 import { expect } from 'chai';
 
 import { TailHub } from '../../../../src/operations/diagnostics/tail-hub.js';
-import { RequestTail, TAIL_BATCHES } from '../../../../src/engine/runtime/data-plane/request-tail.js';
-import type { ExchangeRecord } from '../../../../src/engine/pipeline/exchange/exchange-record.js';
+import { RequestTail, TAIL_BATCHES } from '../../../../src/engine/observability/tail/request-tail.js';
+import { subjectOfKept } from '../../../../src/engine/observability/tail/tail-subject.js';
 import { BusNode } from '../../../../src/engine/base/threads/message-bus.js';
 import { maskUrl } from '../../../../src/shared/formats/http/mask-url.js';
-import { FieldList } from '../../../../src/engine/pipeline/exchange/message/fields.js';
 import type { TailEntry } from '../../../../src/shared/ir/tail.js';
 import type { TailLine } from '../../../../src/operations/management/api/tail.js';
 import { tailReply } from '../../../../src/operations/management/tail-handler.js';
@@ -24,17 +23,7 @@ const ENTRY: TailEntry = {
   durationMs: 1,
   bytes: 0,
 };
-const recordOf = (route: string) =>
-  ({
-    client: { address: '' },
-    request: { fields: new FieldList() },
-    originalMethod: 'GET',
-    originalAuthority: 'a',
-    originalPath: '/',
-    rule: { route, index: 0 },
-    cacheResult: '',
-    detail: '',
-  }) as unknown as ExchangeRecord;
+const subjectOf = (route: string) => subjectOfKept({ entry: { ...ENTRY, route } });
 
 describe('the live tail', () => {
   it('is active in a worker only while a stream is open, also in a worker that starts later', () => {
@@ -57,8 +46,8 @@ describe('the live tail', () => {
       hub.open({ routePrefixes: hub.routePrefixes('Ingress/shop/web')! }, (...batch) => {
         resolve(batch);
       });
-      for (let i = 0; i < 500; i++) worker.add(recordOf('HTTPRoute/shop/ingress:web2@Gateway/a/b'), 200);
-      for (let i = 0; i < 40; i++) worker.add(recordOf('HTTPRoute/shop/ingress:web:1@Gateway/a/b'), 200);
+      for (let i = 0; i < 500; i++) worker.add(subjectOf('HTTPRoute/shop/ingress:web2@Gateway/a/b'));
+      for (let i = 0; i < 40; i++) worker.add(subjectOf('HTTPRoute/shop/ingress:web:1@Gateway/a/b'));
     });
     clearInterval(alive);
     expect([entries.length, dropped, entries[0]?.route]).to.deep.equal([25, 15, 'Ingress/shop/web']);

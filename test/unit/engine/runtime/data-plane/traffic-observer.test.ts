@@ -2,7 +2,7 @@ import { watchCauses } from '../../../../../src/shared/causes/report-cause.js';
 import { expect } from 'chai';
 
 import { BackendWatch } from '../../../../../src/engine/runtime/data-plane/backend-watch.js';
-import { RequestTail } from '../../../../../src/engine/runtime/data-plane/request-tail.js';
+import { TailObserver } from '../../../../../src/engine/observability/tail/tail-observer.js';
 import { TrafficObserver } from '../../../../../src/engine/runtime/data-plane/traffic-observer.js';
 import type { ExchangeRecord } from '../../../../../src/engine/pipeline/exchange/exchange-record.js';
 import { BusNode } from '../../../../../src/engine/base/threads/message-bus.js';
@@ -14,7 +14,7 @@ function observerOf(counters: TrafficCounters): TrafficObserver {
     counters,
     { backends: new BackendWatch(new BusNode()), rules: new RuleWatch(new BusNode()) },
     { add: () => undefined },
-    new RequestTail(new BusNode()),
+    new TailObserver(new BusNode(), () => undefined),
   );
 }
 
