@@ -1,5 +1,10 @@
-/** The requests that the live tail has received, with a mark wherever some are missing. */
+/** The requests that the live tail has received and those of the gateway's history, with a mark wherever some are missing. */
 import { countText } from '../../src/operations/management/api/format.js';
+import {
+  historyNotes,
+  mergeHistories,
+  type ReplicaHistory,
+} from '../../src/operations/management/api/history.js';
 import type { TailLine } from '../../src/operations/management/api/tail.js';
 import type { TailEntry } from '../../src/shared/ir/tail.js';
 import { timeText } from './numbers.js';
@@ -7,7 +12,7 @@ import { timeText } from './numbers.js';
 export interface TailRequest extends TailEntry {
   readonly replica: string;
   readonly sequence: number;
-  /** The filter of the stream that delivered it. */
+  /** The filter of the stream or history that delivered it. */
   readonly parameters: string;
 }
 
@@ -26,50 +31,70 @@ const MAX_ROWS = 1_000;
 const SKIPPED_MS = 1_000;
 
 export class TailLog {
-  #rows: readonly TailRow[] = [];
+  /** What is missing from the time before the current stream. */
+  notes: readonly string[] = [];
+  #live: readonly TailRow[] = [];
+  #past: readonly TailRequest[] = [];
+  /** Undefined after a change. */
+  #rows: readonly TailRow[] | undefined;
   #sequence = 0;
   #parameters = '';
-  #isConnected = false;
-  #interruption: { readonly sinceMs: number; readonly reason: string } | undefined;
+  #connectedAtMs = 0;
 
-  /** Newest first. */
+  /** Newest first. A request can be in both the stream and the history. */
   get rows(): readonly TailRow[] {
-    return this.#rows;
+    if (this.#rows) return this.#rows;
+    const live = new Set(this.#live.filter((row) => 'status' in row).map(identityOf));
+    const past = this.#past.filter((row) => !live.has(identityOf(row)));
+    return (this.#rows = newestFirst([...this.#live, ...past]));
   }
 
+  /** The marks of earlier streams are removed, because the notes cover the whole time before this one. */
   connected(parameters: string): void {
-    if (parameters !== this.#parameters && this.#rows.length > 0)
-      this.#mark(
-        `The filter changed at ${timeText(Date.now())}. Earlier requests appear only if the filter of their time matched too.`,
-      );
-    if (this.#interruption) {
-      const { sinceMs, reason } = this.#interruption;
-      const isFilterChange = parameters !== this.#parameters && Date.now() - sinceMs < SKIPPED_MS;
-      if (!isFilterChange)
-        this.#mark(`Requests from ${timeText(sinceMs)} to ${timeText(Date.now())} are missing: ${reason}.`);
-    }
     this.#parameters = parameters;
-    this.#isConnected = true;
-    this.#interruption = undefined;
+    this.#connectedAtMs = Date.now();
+    this.#past = [];
+    this.#setLive(this.#live.filter((row) => 'status' in row));
+    this.#note([]);
   }
 
-  disconnected(reason: string): void {
-    if (this.#isConnected) this.#interruption = { sinceMs: Date.now(), reason };
-    this.#isConnected = false;
+  /** A text says why the history could not be read. */
+  setHistory(histories: readonly ReplicaHistory[] | string): void {
+    if (typeof histories === 'string') {
+      this.#note([`The history could not be read: ${histories}`]);
+      return;
+    }
+    const { lines, omitted } = mergeHistories(histories);
+    this.#past = lines.map((line) => this.#request(line));
+    this.#rows = undefined;
+    const excess = omitted > 0 ? [`${countText(omitted, 'earlier request')} left out. Add a filter.`] : [];
+    this.#note([...historyNotes(histories, timeText), ...excess]);
   }
 
   add(line: TailLine): void {
-    if ('status' in line) this.#insert({ ...line, parameters: this.#parameters, sequence: this.#sequence++ });
+    if ('status' in line) this.#insert(this.#request(line));
     else if ('dropped' in line) this.#skip(line.dropped);
     else this.#mark(`Requests of ${line.replica} are missing from ${timeText(Date.now())}: ${line.error}.`);
   }
 
+  #note(ofHistory: readonly string[]): void {
+    const time = timeText(this.#connectedAtMs);
+    this.notes = [
+      `Requests from before ${time} are not kept, except those in the history and the latest that this page has received.`,
+      ...ofHistory,
+    ];
+  }
+
+  #request(line: Extract<TailLine, TailEntry>): TailRequest {
+    return { ...line, parameters: this.#parameters, sequence: this.#sequence++ };
+  }
+
   #skip(count: number): void {
-    const last = this.#rows.find((row) => 'gap' in row);
+    const last = this.#live.find((row) => 'gap' in row);
     const isRecent = last?.dropped !== undefined && this.#newestMs() - last.atMs < SKIPPED_MS;
     const dropped = count + (isRecent ? (last.dropped ?? 0) : 0);
-    const gap = `${countText(dropped, 'request')} skipped by the rate limit. A filter narrows the stream.`;
-    if (isRecent) this.#rows = this.#rows.map((row) => (row === last ? { ...last, gap, dropped } : row));
+    const gap = `${countText(dropped, 'request')} not shown, because the tail cannot list so many. Add a filter.`;
+    if (isRecent) this.#setLive(this.#live.map((row) => (row === last ? { ...last, gap, dropped } : row)));
     else this.#insert({ gap, dropped, atMs: this.#newestMs(), sequence: this.#sequence++ });
   }
 
@@ -78,11 +103,24 @@ export class TailLog {
   }
 
   #newestMs(): number {
-    return this.#rows[0]?.atMs ?? 0;
+    return Math.max(this.#live[0]?.atMs ?? 0, this.#past.at(-1)?.atMs ?? 0);
   }
 
   /** Workers and replicas report in batches, so rows do not arrive in the order of their times. */
   #insert(row: TailRow): void {
-    this.#rows = [row, ...this.#rows].sort((a, b) => b.atMs - a.atMs).slice(0, MAX_ROWS);
+    this.#setLive(newestFirst([row, ...this.#live]).slice(0, MAX_ROWS));
   }
+
+  #setLive(rows: readonly TailRow[]): void {
+    this.#live = rows;
+    this.#rows = undefined;
+  }
+}
+
+function newestFirst(rows: readonly TailRow[]): readonly TailRow[] {
+  return rows.toSorted((a, b) => b.atMs - a.atMs);
+}
+
+function identityOf({ replica, atMs, client, path, durationMs, requestId }: TailRequest): string {
+  return [replica, atMs, client, durationMs, requestId, path].join(' ');
 }

@@ -48,10 +48,23 @@ const COLUMNS: readonly Column<TailRequest>[] = [
   {
     title: 'Request',
     style: 'wide',
-    cell: ({ method, host, path, status, endpoint, cause, error, waf, wouldDeny, requestId }) => (
+    cell: ({
+      protocol,
+      method,
+      host,
+      path,
+      status,
+      endpoint,
+      cause,
+      error,
+      waf,
+      wouldDeny,
+      requestId,
+      user,
+    }) => (
       <>
         <span class="mono">
-          {method} <span class="muted">{host}</span>
+          {protocol ?? method} <span class="muted">{host}</span>
           {readablePath(path)}
         </span>
         {(cause ?? error) && <span class="problem">{[cause, error].filter(Boolean).join(': ')}</span>}
@@ -59,6 +72,7 @@ const COLUMNS: readonly Column<TailRequest>[] = [
           <span class="problem">The backend itself sent this status. Check its logs.</span>
         )}
         {requestId && <div class="muted mono">ID {requestId}</div>}
+        {user && <div class="muted">User {user}</div>}
         {wouldDeny && <div class="muted">Would be denied by {wouldDeny.join(', ')}</div>}
         {waf && <Finding finding={waf} />}
       </>
@@ -90,7 +104,7 @@ const REPLICA: Column<TailRequest> = { title: 'Replica', style: 'text', cell: ({
 export function TailView({ query, hasReplicas }: { query: URLSearchParams; hasReplicas: boolean }): VNode {
   const filter = new URLSearchParams([...query].filter(([name]) => FILTERS.some(([each]) => each === name)));
   const parameters = filter.toString();
-  const { rows, isConnected, error } = useTail(parameters);
+  const { rows, notes, isConnected, error } = useTail(parameters);
   const pause = usePause(rows);
   const shown = pause.value
     .filter((row) => 'gap' in row || row.parameters === parameters || matchesFilter(row, filter))
@@ -115,6 +129,7 @@ export function TailView({ query, hasReplicas }: { query: URLSearchParams; hasRe
       {error?.isTemporary !== false && (
         <Requests
           rows={shown}
+          notes={notes}
           isConnected={isConnected}
           columns={hasReplicas ? [...COLUMNS, REPLICA] : COLUMNS}
         />
@@ -125,11 +140,12 @@ export function TailView({ query, hasReplicas }: { query: URLSearchParams; hasRe
 
 interface RequestsProps {
   readonly rows: readonly TailRow[];
+  readonly notes: readonly string[];
   readonly isConnected: boolean;
   readonly columns: readonly Column<TailRequest>[];
 }
 
-function Requests({ rows, isConnected, columns }: RequestsProps): VNode {
+function Requests({ rows, notes, isConnected, columns }: RequestsProps): VNode {
   const requests = rows.filter((row) => 'status' in row);
   return (
     <div class="card tail">
@@ -140,6 +156,7 @@ function Requests({ rows, isConnected, columns }: RequestsProps): VNode {
         Newest first, at most <span class="phone">20</span>
         <span class="laptop">{MAX_SHOWN}</span>. Query values and other headers than the ID are never shown.
       </p>
+      <p class="muted">{notes.join(' ')}</p>
       <p class="muted">
         {CACHE_RESULTS.filter(([name]) => requests.some(({ cache }) => cache === name)).map(
           ([name, meaning]) => (

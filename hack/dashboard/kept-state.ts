@@ -14,7 +14,11 @@ function setHidden(page: Page, isHidden: boolean): Promise<unknown> {
 
 export async function checkTailRows({ page, gateway, check, open, screenshot }: Session): Promise<void> {
   const send = (path: string): Promise<unknown> =>
-    sendRequest(gateway.ports.http, { host: 'rows.tenants.localhost', path });
+    sendRequest(gateway.ports.http, {
+      host: 'rows.tenants.localhost',
+      path,
+      headers: { 'x-request-id': path },
+    });
   await check('the tail has the requests that came while its tab was hidden or paused', async () => {
     await open('tail?host=rows.tenants.localhost');
     await page.reload();
@@ -32,17 +36,36 @@ export async function checkTailRows({ page, gateway, check, open, screenshot }: 
     await page.getByLabel('Status').fill('4xx');
     await page.getByLabel('Client').fill('127.0.0.0/8');
     await page.keyboard.press('Enter');
-    await shows(page, 'tbody', 'The filter changed', '/missing-while-paused');
+    await shows(page, '.tail', 'The history has', '/missing-while-paused');
+    assert.equal(await page.locator('tr', { hasText: '/missing-while-paused' }).count(), 1);
     assert.equal(await page.locator('tr', { hasText: '/while-hidden' }).count(), 0);
   });
-  await check('after a link and Back, the tail has its rows and filter, and marks the gap', async () => {
-    await page.getByRole('link', { name: 'default/tenants' }).click();
-    await shows(page, '.flow', 'tenants.localhost');
-    await page.goBack();
-    await shows(page, 'tbody', 'are missing: this view was not open', '/missing-while-paused');
-    assert.equal(await page.getByLabel('Status').inputValue(), '4xx');
-    await screenshot('tail-gaps');
-  });
+  await check(
+    'after a link and Back, the tail has its rows and filter, and says what is missing',
+    async () => {
+      await page.getByRole('link', { name: 'default/tenants' }).click();
+      await shows(page, '.flow', 'tenants.localhost');
+      await page.goBack();
+      await shows(page, '.tail', 'are not kept', '/missing-while-paused');
+      assert.equal(await page.getByLabel('Status').inputValue(), '4xx');
+      await screenshot('tail-gaps');
+    },
+  );
+  await check(
+    'a new page finds a failed request by its ID, and says that a successful one is not kept',
+    async () => {
+      const here = page.url();
+      for (const [id, shown] of [
+        ['/missing-while-paused', 'ID /missing-while-paused'],
+        ['/while-hidden', 'Waiting for requests'],
+      ] as const) {
+        await open(`tail?id=${id}`);
+        await page.reload();
+        await shows(page, '.tail', shown, 'are not kept', 'The history has the requests that failed');
+      }
+      await page.goto(here);
+    },
+  );
   await check('the boxes follow the address after the link in the navigation, and after Back', async () => {
     const status = page.getByLabel('Status');
     await page.getByRole('link', { name: 'Live tail' }).click();
