@@ -61,6 +61,7 @@ spec:
                     - tail
                     - cache
                     - advise
+                    - detections
                 parameters:
                   description: The query string of the command's route on the management port.
                   maxLength: 16384

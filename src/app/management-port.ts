@@ -23,7 +23,7 @@ import {
   probeHandlers,
   type ProbeView,
 } from '../operations/management/management-handlers.js';
-import { type Handler, ManagementServer } from '../operations/management/management-server.js';
+import { compactJson, type Handler, ManagementServer } from '../operations/management/management-server.js';
 import { purgeAction } from '../operations/management/purge-action.js';
 import { tailHandler } from '../operations/management/tail-handler.js';
 import { NamespaceResponder } from '../operations/namespace-view/namespace-responder.js';
@@ -89,6 +89,7 @@ export async function openManagementPort(
   const cache = cacheViewOf(container);
   const tail = new TailHub(engine.bus, state.loggedHeaders);
   const advisor = createAdvisor(container, name, state);
+  const denials = createDenialHistory(container, state);
   const version = productVersion();
   const startedAtMs = clock.now();
   const server = await ManagementServer.listen({
@@ -140,7 +141,7 @@ export async function openManagementPort(
       '/trickster/tail': tailHandler(tail, name, state.isStandalone),
       '/trickster/waf': firewall.handler,
       '/trickster/waf-observations': observations.handler,
-      '/trickster/detections': detectionsHandlerOf(container, state),
+      '/trickster/detections': () => compactJson(denials.all()),
       ...adviceHandlers(advisor),
     },
     actions: { '/trickster/purge': purgeAction(state.purger, container.get(TOKENS.Logger)) },
@@ -155,6 +156,7 @@ export async function openManagementPort(
     ...withSampling(server, [history, responses]),
     responder: new NamespaceResponder({
       ...sources,
+      denials,
       nginxConfigMap: state.nginxConfigMap,
       now: () => clock.now(),
     }),
@@ -199,10 +201,10 @@ function portAdvice(section: 'mgmt' | 'metrics'): string {
   return `Set ${section}.listen_port or ${section}.listen_address in the configuration file, or --${section}-port of the proxy command.`;
 }
 
-function detectionsHandlerOf(container: Container, { outcome }: ProcessState): Handler {
+function createDenialHistory(container: Container, { outcome }: ProcessState): DenialHistory {
   const { bus } = container.get(TOKENS.Engine);
   const controls = () => outcome()?.configuration.accessControls ?? [];
-  return new DenialHistory(bus, container.get(TOKENS.Metrics), controls).handler;
+  return new DenialHistory(bus, container.get(TOKENS.Metrics), controls);
 }
 
 function cacheViewOf(container: Container): CacheView {

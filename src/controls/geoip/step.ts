@@ -36,7 +36,7 @@ class GeoGuard implements CompiledControl {
   }
 
   allowsAddress(address: string, route: string): boolean | undefined {
-    this.#denials.countConnection();
+    this.#denials.countConnection(route);
     const verdict = this.#judge({ address });
     if (verdict.isAllowed) return true;
     if (!this.#denials.refusesClient(route, address, describeLocation(this.#control, verdict))) return true;

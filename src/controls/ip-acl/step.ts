@@ -39,7 +39,7 @@ export class AddressGuard implements CompiledControl {
   }
 
   allowsAddress(address: string, route: string): boolean {
-    this.#denials?.countConnection();
+    this.#denials?.countConnection(route);
     return this.#allows(address) || this.#denials?.refusesClient(route, address) === false;
   }
 

@@ -7,8 +7,7 @@ import type { Metrics } from '../../shared/telemetry/metrics.js';
 import { LeadingCounts } from '../../shared/util/collections/leading-counts.js';
 import type { List } from '../../shared/util/collections/list.js';
 import { perObject } from '../../shared/util/lazy.js';
-import type { Detection } from '../management/api/detections.js';
-import { compactJson, type Handler } from '../management/management-server.js';
+import { type Detection, mergeDetections } from '../management/api/detections.js';
 import { routeId, shownOrigin } from './object-ids.js';
 
 /** A batch can arrive before its configuration is reported as served, so figures are not dropped at once. */
@@ -23,6 +22,9 @@ class Figures {
   readonly keys = new LeadingCounts(LEADING_SIZE);
 }
 
+/** The figures of one control, by whether the routes are in the namespace of its policy. */
+type SplitFigures = Map<boolean, Figures>;
+
 const idOf = perObject(detectionIdOf);
 
 /** The keys of the controls in detect mode, by `detectionIdOf`. */
@@ -36,7 +38,7 @@ export class DenialHistory {
   readonly #metrics: Metrics;
   readonly #controls: () => List<AccessControl>;
   /** By `detectionIdOf`. */
-  readonly #figures = new Map<string, Figures>();
+  readonly #figures = new Map<string, SplitFigures>();
 
   constructor(bus: MessageBus, metrics: Metrics, controls: () => List<AccessControl>) {
     this.#metrics = metrics;
@@ -47,11 +49,23 @@ export class DenialHistory {
     });
   }
 
-  /** `GET /trickster/detections` */
-  readonly handler: Handler = () => {
-    const detecting = [...detectingOf(this.#controls())].sort(([, a], [, b]) => a.localeCompare(b));
-    return compactJson(detecting.map(([id, key]) => detectionOf(key, this.#figures.get(id))));
-  };
+  /** What each control has detected on all routes. */
+  all(): readonly Detection[] {
+    return this.#detecting().flatMap(([id, key]) =>
+      mergeDetections([true, false].map((isOwn) => [detectionOf(key, this.#figures.get(id)?.get(isOwn))])),
+    );
+  }
+
+  /** What the selected controls have detected on the routes in the namespace of their policy. */
+  onOwnRoutes(isSelected: (key: string) => boolean): readonly Detection[] {
+    return this.#detecting()
+      .filter(([, key]) => isSelected(key))
+      .map(([id, key]) => detectionOf(key, this.#figures.get(id)?.get(true)));
+  }
+
+  #detecting(): readonly (readonly [id: string, key: string])[] {
+    return [...detectingOf(this.#controls())].sort(([, a], [, b]) => a.localeCompare(b));
+  }
 
   #count({ key, routes, detection }: DenialBatch): void {
     const { policy, control } = shownOrigin(key);
@@ -62,7 +76,8 @@ export class DenialHistory {
 
   #add({ routes, detection }: DenialBatch): void {
     if (!detection) return;
-    const figures = this.#figures.get(detection.id) ?? this.#begin(detection.id);
+    const split = this.#figures.get(detection.id) ?? this.#begin(detection.id);
+    const figures = split.getOrInsertComputed(detection.isOwn, () => new Figures());
     figures.checked += detection.checked;
     for (const [route, count] of routes) {
       figures.detected += count;
@@ -73,13 +88,14 @@ export class DenialHistory {
   }
 
   /** Also drops the figures of controls that have changed or are gone. */
-  #begin(id: string): Figures {
+  #begin(id: string): SplitFigures {
     const served = detectingOf(this.#controls());
-    for (const [other, { sinceMs }] of this.#figures)
-      if (!served.has(other) && Date.now() - sinceMs > GRACE_MS) this.#figures.delete(other);
-    const figures = new Figures();
-    this.#figures.set(id, figures);
-    return figures;
+    for (const [other, split] of this.#figures)
+      if (!served.has(other) && split.values().some(({ sinceMs }) => Date.now() - sinceMs > GRACE_MS))
+        this.#figures.delete(other);
+    const split: SplitFigures = new Map();
+    this.#figures.set(id, split);
+    return split;
   }
 }
 

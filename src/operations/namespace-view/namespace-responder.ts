@@ -65,8 +65,15 @@ export class NamespaceResponder implements QueryResponder {
     const url = new URL('http://query');
     url.search = spec.parameters ?? '';
     url.search = toDecodable(url.search);
-    const request = { namespace, view, url, signal };
-    switch (spec.command) {
+    return this.#respond(spec.command, { namespace, view, url, signal });
+  }
+
+  #respond(
+    command: TricksterQuery['spec']['command'],
+    request: Request,
+  ): NextResponse | Promise<NextResponse> {
+    const { view, url } = request;
+    switch (command) {
       case 'status':
         return status(view);
       case 'explain':
@@ -82,6 +89,8 @@ export class NamespaceResponder implements QueryResponder {
           }),
           url,
         );
+      case 'detections':
+        return report(view.detections());
       case 'tail':
         return this.#tail(request);
       case 'advise':
@@ -153,11 +162,15 @@ export class NamespaceResponder implements QueryResponder {
 
 function status(view: NamespaceView): NextResponse {
   const problems = view.problems();
-  const body = JSON.stringify({
+  return report({
     statuses: view.statuses(),
     problems: problems.slice(0, MAX_PROBLEMS),
     problemCount: problems.length,
   });
+}
+
+function report(value: object): NextResponse {
+  const body = JSON.stringify(value);
   return () => ({ code: 200, body });
 }
 

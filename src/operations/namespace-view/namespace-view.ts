@@ -14,11 +14,13 @@ import type { TailEntry, TailFilter } from '../../shared/ir/tail.js';
 import type { WafFinding } from '../../shared/ir/waf-finding.js';
 import { defined } from '../../shared/util/collections/collections.js';
 import { isRecord } from '../../shared/util/is-record.js';
+import type { DenialHistory } from '../diagnostics/denial-history.js';
 import type { Diagnostics, Served } from '../diagnostics/diagnostics.js';
 import { routeKeyPrefixes } from '../diagnostics/object-ids.js';
 import type { AdviceRequest } from '../management/advice-handlers.js';
 import type { Advice } from '../management/api/advice.js';
 import type { CacheReport } from '../management/api/cache.js';
+import type { Detection } from '../management/api/detections.js';
 import { errorShareText, type Problem } from '../management/api/overview.js';
 import type { BackendView, ExplainedResponse, Explanation, RuleView } from '../management/api/routes.js';
 import type { CacheView } from '../management/cache-handler.js';
@@ -34,6 +36,7 @@ export interface OperatorView {
   readonly diagnostics: Pick<Diagnostics, 'about' | 'explain' | 'problems'>;
   readonly statuses: () => readonly HeldStatus[];
   readonly cache: CacheView;
+  readonly denials: Pick<DenialHistory, 'onOwnRoutes'>;
   /** Its settings become part of the access controls of every Ingress. */
   readonly nginxConfigMap: () => ConfigMap | undefined;
 }
@@ -117,6 +120,16 @@ export class NamespaceView {
   async inspect(url: string): Promise<AddressReport> {
     const { stored, series, below, last } = await this.#all.cache.inspect(url, this.#namespace);
     return { stored, ...defined({ series, below, last }) };
+  }
+
+  /** A policy on a shared Gateway or ListenerSet also checks the clients of other namespaces. Those are left out. */
+  detections(): readonly Detection[] {
+    return this.#all.denials
+      .onOwnRoutes(this.#isOwnControl)
+      .map(({ policy, control, sinceMs, checked, detected, routes, clients, keys }) => ({
+        ...{ policy, control, checked, detected, routes, clients, keys },
+        ...defined({ sinceMs }),
+      }));
   }
 
   /** For `[[KIND/]NAMESPACE/]NAME`. Undefined for a route of another namespace. */

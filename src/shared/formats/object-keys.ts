@@ -30,6 +30,12 @@ export function parseObjectKey(key: string): ObjectKey {
     : { kind, namespace: first, name, section };
 }
 
+/** Whether `Kind/namespace/name` is in a namespace. It allocates nothing, so it can run for each request. */
+export function isInNamespace(key: string, namespace: string): boolean {
+  const start = key.indexOf('/') + 1;
+  return key.startsWith(namespace, start) && key[start + namespace.length] === '/';
+}
+
 /** Splits `HTTPRoute/shop/cart@Gateway/infra/edge` into two object keys. `gateway` is `''` if there is none. */
 export function splitRouteKey(key: string): { readonly route: string; readonly gateway: string } {
   const [route = '', gateway = ''] = key.split('@');

@@ -12,13 +12,16 @@ import { table } from './terminal-text.js';
 
 export interface DetectionsOptions {
   readonly output: 'text' | 'json';
+  readonly namespace?: string;
 }
 
 /** `trickster-gateway detections`: whom the controls in detect mode would have refused. */
 export async function detectionsCommand(
-  policy: string | undefined,
+  given: string | undefined,
   options: DetectionsOptions & ManagementAccess,
 ): Promise<string> {
+  const { namespace } = options;
+  const policy = namespace !== undefined && given?.includes('/') === false ? `${namespace}/${given}` : given;
   const all = await queryManagement<readonly Detection[]>(options, '/trickster/detections');
   const selected = all.filter((one) => policy === undefined || one.policy === policy);
   if (policy !== undefined && selected.length === 0) {

@@ -16,7 +16,7 @@ export interface GatewayLocator<Flags> {
   /** The flags that say where the gateway is. */
   readonly options: () => readonly Option[];
   readonly connect: (flags: Flags, use: (access: ManagementAccess) => Promise<void>) => Promise<void>;
-  /** `-n` for `explain`, `cache`, `advise` and `tail`, if `connect` can limit them to a namespace. */
+  /** `-n` for `explain`, `cache`, `advise`, `detections` and `tail`, if `connect` can limit them to a namespace. */
   readonly namespaceOption?: () => Option;
   /** Replaces `connect` for `status`, which can also select a namespace by itself. */
   readonly connectStatus?: GatewayLocator<Flags>['connect'];
@@ -70,7 +70,7 @@ export function addQueryCommands<Flags>(program: Command, locator: GatewayLocato
     .action((route: string | undefined, flags: Flags & AdviseOptions) =>
       print(flags, (access) => adviseCommand(route, { ...flags, ...access }, terminal().warn)),
     );
-  command('detections', 'show whom the limits and access rules in detect mode would have refused')
+  namespaced('detections', 'show whom the limits and access rules in detect mode would have refused')
     .argument('[policy]', 'only this policy: NAMESPACE/NAME')
     .addOption(formats('output format', 'text', 'json'))
     .action((policy: string | undefined, flags: Flags & DetectionsOptions) =>

@@ -7,6 +7,7 @@ import { expect } from 'chai';
 import type { TricksterQuery } from '../../../src/control-plane/apis/infra/trickster-query.js';
 import type { Advice } from '../../../src/operations/management/api/advice.js';
 import type { CacheReport } from '../../../src/operations/management/api/cache.js';
+import type { Detection } from '../../../src/operations/management/api/detections.js';
 import type { TailBatch } from '../../../src/operations/management/api/tail.js';
 import { freePort } from '../../support/free-port.js';
 import * as k8s from '../../support/manifests.js';
@@ -85,6 +86,7 @@ function objectsOf(team: Team, other: Team, parent: object, dice: Dice): readonl
       handler: 'proxycache',
       bypass: { requestCookies: 'Allow' },
     }),
+    k8s.trafficPolicy(id('trial'), `${name}-plain`, { ipACL: { deny: ['127.0.0.1'], mode: 'detect' } }),
     ...extrasOf(team, other, parent).flatMap((objects) => (dice.chance(60) ? objects : [])),
   ];
 }
@@ -220,6 +222,7 @@ describe('two teams on one Gateway and one hostname', function () {
 
   async function reportsOf(team: Team, other: Team): Promise<readonly string[]> {
     const reports = [await ask(team, 'status'), await ask(team, 'cache', { most: '1000' })];
+    reports.push(await ask(team, 'detections'));
     for (const path of [...pathsOf(team), ...pathsOf(other), '/contested', '/none']) {
       const url = urlOf(path);
       reports.push(
@@ -230,6 +233,11 @@ describe('two teams on one Gateway and one hostname', function () {
     }
     // An explanation repeats the request that the user has typed.
     return reports.map((report) => report.replace(/"request": {[^}]*},/, ''));
+  }
+
+  async function detectionsOf(team: Team, suffix: string): Promise<Detection | undefined> {
+    const all = JSON.parse(await ask(team, 'detections')) as readonly Detection[];
+    return all.find(({ policy }) => policy.endsWith(`-${suffix}`));
   }
 
   /** A team may see the names that it wrote into its own references. */
@@ -267,6 +275,7 @@ describe('two teams on one Gateway and one hostname', function () {
         expect(tail().join())
           .to.contain(`/${team.name}/web/a?key=…`)
           .and.to.contain(`127.0.0.1:${team.ports[0]}`);
+        await until(async () => (await detectionsOf(team, 'trial'))?.detected === rounds);
         const reports = await reportsOf(team, other);
         expect(reports[0]).to.contain(`${team.name}-web`);
         expect(reports.join()).to.contain(`"address": "127.0.0.1:${team.ports[0]}"`);
@@ -286,6 +295,33 @@ describe('two teams on one Gateway and one hostname', function () {
         );
       }
     });
+
+  it("shows a Gateway's owner only the detections on its own routes, and the other team none", async () => {
+    const target = { group: GROUP, kind: 'Gateway', name: 'edge' };
+    const { alpha, omega } = await serve(901, ([owner]) => [
+      k8s.trafficPolicy(`${owner!.namespace}/alpha-wide`, target, {
+        denyHeaders: ['x-alpha', 'x-omega'].map((name) => ({ name, patterns: ['.*'], mode: 'detect' })),
+      }),
+    ]);
+    for (const { name } of [omega, alpha, omega, alpha, omega])
+      await sendRequest(gateway.ports.http, {
+        host: HOST,
+        path: `/${name}/plain`,
+        headers: { [`x-${name}`]: '1' },
+      });
+    await until(async () => {
+      const all = (await (await fetch(`${gateway.mgmt}/trickster/detections`)).json()) as Detection[];
+      return all.find(({ policy }) => policy.endsWith('-wide'))?.detected === 5;
+    });
+    expect(await detectionsOf(alpha, 'wide')).to.deep.include({
+      checked: 2,
+      detected: 2,
+      clients: [{ name: '127.0.0.1', count: 2 }],
+      keys: [{ name: 'x-alpha', count: 2 }],
+    });
+    expectNothingOf(omega, [await ask(alpha, 'detections')]);
+    expectNothingOf(alpha, [await ask(omega, 'detections')]);
+  });
 
   it('advises both teams at once, each on its own requests', async () => {
     const { alpha, omega } = await serve(900);
@@ -400,6 +436,7 @@ describe('two teams on one Gateway and one hostname', function () {
           k8s.trafficPolicy(`${name}/${name}-staff`, `${name}-staff`, acl()),
         ]);
         const responses = [await ask(team, 'status'), await ask(team, 'cache')];
+        responses.push(await ask(team, 'detections'));
         for (const path of ['/', '/staff', '/STAFF', `/moved?${guesses}`])
           for (const client of ['198.51.100.63', '198.51.100.64', '203.0.113.9'])
             responses.push(await ask(team, 'explain', { url: urlOf(path), client }));

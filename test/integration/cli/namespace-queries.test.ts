@@ -14,6 +14,7 @@ import { systemClock } from '../../../src/shared/util/async/clock.js';
 import { messageOf } from '../../../src/shared/util/errors.js';
 import { adviseCommand } from '../../../src/tools/cli/advise-command.js';
 import { cacheCommand } from '../../../src/tools/cli/cache-command.js';
+import { detectionsCommand } from '../../../src/tools/cli/detections-command.js';
 import { explainCommand } from '../../../src/tools/cli/explain-command.js';
 import { serveMerged } from '../../../src/tools/cli/plugin/merged-server.js';
 import { serveNamespace } from '../../../src/tools/cli/plugin/namespace-server.js';
@@ -117,6 +118,8 @@ describe('kubectl trickster -n', function () {
           k8s.httpRoute('shop/web', 'gw', [k8s.ruleTo('web')]),
           k8s.httpRoute('shop/broken', 'gw', [k8s.ruleTo('wbe')], { hostnames: ['broken.test'] }),
           k8s.serviceAt('shop/web', (origin.address() as AddressInfo).port),
+          k8s.httpRoute('shop/trial', 'gw', [k8s.ruleTo('web')], { hostnames: ['trial.test'] }),
+          k8s.trafficPolicy('shop/limits', 'trial', { ipACL: { deny: ['127.0.0.1'], mode: 'detect' } }),
           k8s.cachePolicy('shop/pages', 'web', { handler: 'proxycache' }),
         ],
       });
@@ -149,6 +152,16 @@ describe('kubectl trickster -n', function () {
   after(async () => {
     for (const close of closing) await close();
     origin.close().closeAllConnections();
+  });
+
+  it('adds up the detections of all replicas, for a policy that is named without its namespace', async () => {
+    for (const { ports } of gateways.values()) await sendRequest(ports.http, { host: 'trial.test' });
+    await until(async () =>
+      (await detectionsCommand('shop/limits', { ...operator, output: 'text' })).includes('2 of 2'),
+    );
+    expect(await detectionsCommand('limits', { ...team, namespace: 'shop', output: 'text' })).to.match(
+      /shop\/limits ipACL.*\nIt would have refused 2 of 2 [^]* 2 {2}127\.0\.0\.1/,
+    );
   });
 
   it('prints what an operator gets for the same namespace', async () => {

@@ -1,6 +1,7 @@
 /** Records whom a control refuses, or would refuse in detect mode. Workers publish the counts in batches. */
 import { hash } from 'node:crypto';
 
+import { isInNamespace, parseNamespacedName } from '../../../shared/formats/object-keys.js';
 import { type DetectableControl, isDetecting, LEADING_SIZE, originOf } from '../../../shared/ir/denials.js';
 import { type LeadingCount, LeadingCounts } from '../../../shared/util/collections/leading-counts.js';
 import type { LimitExchange, StepExchange } from '../exchange/exchange.js';
@@ -13,6 +14,8 @@ export interface DenialBatch {
   readonly detection?: {
     /** See `detectionIdOf`. */
     readonly id: string;
+    /** The routes are in the namespace of the policy. Those of other namespaces have a batch of their own. */
+    readonly isOwn: boolean;
     /** All requests and connections that the control has checked. */
     readonly checked: number;
     readonly clients: readonly LeadingCount[];
@@ -39,17 +42,20 @@ export class DenialRecorder {
   readonly isDetecting: boolean;
   /** The policy that has the control. */
   readonly policy: string;
+  readonly #namespace: string;
   readonly #key: string;
   readonly #id: string;
   /** How `wouldDeny` names the control. */
   readonly #label: string;
   readonly #publish: (batch: DenialBatch) => void;
-  #pending: PendingBatch | undefined;
+  /** By `isOwn`. */
+  readonly #pending = new Map<boolean, PendingBatch>();
 
   constructor(control: DetectableControl, publish: (batch: DenialBatch) => void) {
     const origin = originOf(control.key);
     this.isDetecting = isDetecting(control);
     this.policy = origin.policy;
+    this.#namespace = parseNamespacedName(origin.policy).namespace;
     this.#key = control.key;
     this.#id = this.isDetecting ? detectionIdOf(control) : '';
     this.#label = `${origin.policy}:${origin.control}`;
@@ -58,12 +64,13 @@ export class DenialRecorder {
 
   /** Counts a request towards the total of a control in detect mode. A request can enter several rules, but counts once. */
   countRequest(exchange: LimitExchange): void {
-    if (this.isDetecting && exchange.isFirstPass(this.#label)) this.#batch().checked++;
+    if (this.isDetecting && exchange.isFirstPass(this.#label))
+      this.#batch(exchange.rule?.route ?? '').checked++;
   }
 
   /** The same for a connection or UDP session. */
-  countConnection(): void {
-    if (this.isDetecting) this.#batch().checked++;
+  countConnection(route: string): void {
+    if (this.isDetecting) this.#batch(route).checked++;
   }
 
   /** Whether this control is in detect mode, and another of its policy would have ended the request before it. */
@@ -87,7 +94,7 @@ export class DenialRecorder {
 
   /** The same for a connection or UDP session. */
   refusesClient(route: string, address: string, key?: string): boolean {
-    const { routes, clients, keys } = this.#batch();
+    const { routes, clients, keys } = this.#batch(route);
     routes.set(route, (routes.get(route) ?? 0) + 1);
     if (!this.isDetecting) return true;
     clients.add(address);
@@ -95,19 +102,21 @@ export class DenialRecorder {
     return false;
   }
 
-  #batch(): PendingBatch {
-    if (this.#pending) return this.#pending;
+  #batch(route: string): PendingBatch {
+    const isOwn = this.isDetecting && isInNamespace(route, this.#namespace);
+    const pending = this.#pending.get(isOwn);
+    if (pending) return pending;
     const batch = new PendingBatch();
-    this.#pending = batch;
+    this.#pending.set(isOwn, batch);
     setTimeout(() => {
-      this.#pending = undefined;
-      this.#send(batch);
+      this.#pending.delete(isOwn);
+      this.#send(batch, isOwn);
     }, BATCH_MS).unref();
     return batch;
   }
 
-  #send({ checked, routes, clients, keys }: PendingBatch): void {
-    const detection = { id: this.#id, checked, clients: clients.list(), keys: keys.list() };
+  #send({ checked, routes, clients, keys }: PendingBatch, isOwn: boolean): void {
+    const detection = { id: this.#id, isOwn, checked, clients: clients.list(), keys: keys.list() };
     this.#publish({ key: this.#key, routes, ...(this.isDetecting && { detection }) });
   }
 }

@@ -7,6 +7,7 @@ import type { Writable } from 'node:stream';
 import { MAX_QUERY_SECONDS, type TricksterQuery } from '../../../control-plane/apis/infra/trickster-query.js';
 import { IN_PROGRESS, type ReplicaResponse } from '../../../control-plane/queries/query-status.js';
 import type { Advice } from '../../../operations/management/api/advice.js';
+import { type Detection, mergeDetections } from '../../../operations/management/api/detections.js';
 import type { Overview } from '../../../operations/management/api/overview.js';
 import type { TailBatch, TailLine } from '../../../operations/management/api/tail.js';
 import {
@@ -54,6 +55,9 @@ export function serveNamespace(
     ),
     '/trickster/explain': merged('explain')(mergeExplanations),
     '/trickster/cache': mergedCache(merged('cache')),
+    '/trickster/detections': merged('detections')<readonly Detection[]>((responses) =>
+      mergeDetections(responses.map(({ value }) => value)),
+    ),
     '/trickster/tail': (url) => tail(queries, url),
     '/trickster/advise': (url) => advise(queries, url),
   };
