@@ -100,6 +100,7 @@ export async function openManagementPort(
     now: () => clock.now(),
   });
   const advisor = createAdvisor(container, name, state);
+  const denials = createDenialHistory(container, state);
   const version = productVersion();
   const startedAtMs = clock.now();
   const server = await ManagementServer.listen({
@@ -153,7 +154,7 @@ export async function openManagementPort(
       '/trickster/top': () => compactJson([top.report()]),
       '/trickster/waf': firewall.handler,
       '/trickster/waf-observations': observations.handler,
-      '/trickster/detections': detectionsHandlerOf(container, state),
+      '/trickster/detections': () => compactJson(denials.all()),
       ...adviceHandlers(advisor),
     },
     actions: { '/trickster/purge': purgeAction(state.purger, container.get(TOKENS.Logger)) },
@@ -170,6 +171,7 @@ export async function openManagementPort(
       ...sources,
       history: tailHistory,
       top,
+      denials,
       nginxConfigMap: state.nginxConfigMap,
       now: () => clock.now(),
     }),
@@ -214,10 +216,10 @@ function portAdvice(section: 'mgmt' | 'metrics'): string {
   return `Set ${section}.listen_port or ${section}.listen_address in the configuration file, or --${section}-port of the proxy command.`;
 }
 
-function detectionsHandlerOf(container: Container, { outcome }: ProcessState): Handler {
+function createDenialHistory(container: Container, { outcome }: ProcessState): DenialHistory {
   const { bus } = container.get(TOKENS.Engine);
   const controls = () => outcome()?.configuration.accessControls ?? [];
-  return new DenialHistory(bus, container.get(TOKENS.Metrics), controls).handler;
+  return new DenialHistory(bus, container.get(TOKENS.Metrics), controls);
 }
 
 function cacheViewOf(container: Container): CacheView {

@@ -37,7 +37,7 @@ class GeoGuard implements CompiledControl {
   }
 
   allowsAddress(address: string, connection: CheckedConnection): boolean | undefined {
-    this.#denials.countConnection();
+    this.#denials.countConnection(connection.route ?? '');
     const verdict = this.#judge({ address });
     if (verdict.isAllowed) return true;
     if (!this.#denials.refusesConnection(connection, address, describeLocation(this.#control, verdict)))

@@ -40,7 +40,7 @@ export class AddressGuard implements CompiledControl {
   }
 
   allowsAddress(address: string, connection: CheckedConnection): boolean {
-    this.#denials?.countConnection();
+    this.#denials?.countConnection(connection.route ?? '');
     return this.#allows(address) || this.#denials?.refusesConnection(connection, address) === false;
   }
 

@@ -70,8 +70,15 @@ export class NamespaceResponder implements QueryResponder {
     const url = new URL('http://query');
     url.search = spec.parameters ?? '';
     url.search = toDecodable(url.search);
-    const request = { namespace, view, url, signal };
-    switch (spec.command) {
+    return this.#respond(spec.command, { namespace, view, url, signal });
+  }
+
+  #respond(
+    command: TricksterQuery['spec']['command'],
+    request: Request,
+  ): NextResponse | Promise<NextResponse> {
+    const { view, url } = request;
+    switch (command) {
       case 'status':
         return status(view);
       case 'explain':
@@ -87,14 +94,14 @@ export class NamespaceResponder implements QueryResponder {
           }),
           url,
         );
+      case 'detections':
+        return report(view.detections());
       case 'tail':
         return this.#tail(request);
       case 'history':
         return this.#history(request);
-      case 'top': {
-        const body = JSON.stringify([view.top(this.#sources.top.report())]);
-        return () => ({ code: 200, body });
-      }
+      case 'top':
+        return report([view.top(this.#sources.top.report())]);
       case 'advise':
         return this.#advise(request);
     }
@@ -178,11 +185,15 @@ export class NamespaceResponder implements QueryResponder {
 
 function status(view: NamespaceView): NextResponse {
   const problems = view.problems();
-  const body = JSON.stringify({
+  return report({
     statuses: view.statuses(),
     problems: problems.slice(0, MAX_PROBLEMS),
     problemCount: problems.length,
   });
+}
+
+function report(value: object): NextResponse {
+  const body = JSON.stringify(value);
   return () => ({ code: 200, body });
 }
 
