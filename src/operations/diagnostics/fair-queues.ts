@@ -13,7 +13,7 @@ interface Queue {
 }
 
 /** What V8 needs for an item beside its text: an object, a number, the head of a string and a slot in an array. */
-const ITEM_OVERHEAD = 96;
+const ITEM_OVERHEAD = 112;
 
 /** If the budget is exceeded, the largest queues lose their oldest items. A queue within an equal share never does. */
 export class FairQueues {

@@ -9,6 +9,7 @@ import type { Advice } from '../../../src/operations/management/api/advice.js';
 import type { CacheReport } from '../../../src/operations/management/api/cache.js';
 import type { Detection } from '../../../src/operations/management/api/detections.js';
 import type { TailBatch } from '../../../src/operations/management/api/tail.js';
+import type { ReplicaTop } from '../../../src/operations/management/api/top.js';
 import { freePort } from '../../support/free-port.js';
 import * as k8s from '../../support/manifests.js';
 import { Dice } from '../../support/seeded-random.js';
@@ -77,6 +78,8 @@ function objectsOf(team: Team, other: Team, parent: object, dice: Dice): readonl
   // Both teams cache the same URL, and a header selects the team.
   const sameUrl = { path: { value: '/same' }, headers: [{ name: `x-${name}`, value: '1' }] };
   return [
+    // The history begins when the namespace was created.
+    k8s.manifest('Namespace', namespace, undefined, { creationTimestamp: '2020-01-01T00:00:00Z' }),
     route('web', [{ path: { value: `/${name}/web` } }, sameUrl]),
     route('plain', [{ path: { value: `/${name}/plain` } }]),
     route('down', [{ path: { value: `/${name}/down` } }]),
@@ -243,7 +246,10 @@ describe('two teams on one Gateway and one hostname', function () {
   /** A team may see the names that it wrote into its own references. */
   function expectNothingOf(other: Team, reports: readonly string[]): void {
     const written = new RegExp(`${other.namespace}(/(edge|common(-down)?)\\b|(?=[",. ]))`, 'g');
-    for (const report of reports) {
+    // The team's own conditions and Events name the winner of a conflict.
+    const conflict =
+      /(duplicates one of the older HTTPRoute|is already used by listener \w+ of ListenerSet) [\w/-]+/g;
+    for (const report of reports.map((one) => one.replaceAll(conflict, ''))) {
       const [leak] = new RegExp(`.{0,200}${other.name}.{0,80}`).exec(report.replaceAll(written, '')) ?? [];
       expect(leak, leak).to.equal(undefined);
       expect(report).not.to.match(new RegExp(`:(${other.ports.join('|')})\\b|secret`));
@@ -279,7 +285,11 @@ describe('two teams on one Gateway and one hostname', function () {
         const reports = await reportsOf(team, other);
         expect(reports[0]).to.contain(`${team.name}-web`);
         expect(reports.join()).to.contain(`"address": "127.0.0.1:${team.ports[0]}"`);
-        expectNothingOf(other, [...reports, ...tail()]);
+        const past = [await ask(team, 'history'), await ask(team, 'top')] as const;
+        expect(past[0]).to.contain(`"path":"/${team.name}/down"`);
+        const [{ pairs }] = JSON.parse(past[1]) as [ReplicaTop];
+        expect(pairs.reduce((sum, { requests }) => sum + requests, 0)).to.equal(rounds * paths);
+        expectNothingOf(other, [...reports, ...tail(), ...past]);
         const { total, routes, misses, tiers } = JSON.parse(reports[1]!) as CacheReport;
         // `saved` counts all namespaces.
         expect(reports[1]).not.to.contain('"saved"');
@@ -361,7 +371,7 @@ describe('two teams on one Gateway and one hostname', function () {
     await until(() => tail().join().includes('"status":500'));
     const reports = await reportsOf(alpha, omega);
     expect(reports.join()).to.contain('Responds with 500: The details concern another namespace');
-    expectNothingOf(omega, [...reports, ...tail()]);
+    expectNothingOf(omega, [...reports, ...tail(), await ask(alpha, 'history')]);
   });
 
   it("says that the other team's route takes precedence, and refuses to filter by it", async () => {

@@ -66,7 +66,7 @@ describe('the history of the tail', () => {
           const queues = new FairQueues(budget);
           const added: { namespace: string; untilMs: number; bytes: string }[] = [];
           const sizeOf = (items: readonly { bytes: string }[]) =>
-            items.reduce((sum, one) => sum + one.bytes.length + 96, 0);
+            items.reduce((sum, one) => sum + one.bytes.length + 112, 0);
           for (const items of batches) {
             for (const [namespace, length] of items) {
               added.push({ namespace, untilMs: added.length + 1, bytes: 'x'.repeat(length) });
