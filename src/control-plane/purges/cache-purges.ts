@@ -18,7 +18,7 @@ import { objectRefOf } from '../apis/object-ref.js';
 import { coversHostname, normalizeHostname } from '../graph/references/hostname.js';
 import { WorkQueue } from '../kube/queue/work-queue.js';
 import type { HeldStatus } from '../status/status-store.js';
-import type { PurgeReports, ReplicaResult } from './purge-report.js';
+import type { FinishedPurge, PurgeReports, ReplicaResult } from './purge-report.js';
 import { evaluate, withLine, withVerdict } from './purge-status.js';
 import { UnrecordedPurgeError } from './unrecorded-purge-error.js';
 
@@ -93,12 +93,11 @@ export class CachePurges {
 
   async #handle(purge: CachePurge): Promise<number | undefined> {
     const { reports } = this.#options;
-    const finishedMs = reports.finishedMs(purge);
-    const result = await this.#carryOut(purge, finishedMs);
+    const finished = reports.finished(purge);
+    const result = await this.#carryOut(purge, finished);
     this.#record(purge, result, this.#options.clock.now());
     // A purge that finished before this process started has already been reported.
-    if (finishedMs === undefined && (result.result === 'Refused' || !this.#isOfOthers(purge)))
-      reports.report(purge, result);
+    if (!finished && (result.result === 'Refused' || !this.#isOfOthers(purge))) reports.report(purge, result);
     return result.result === 'Failed' ? RETRY_MS : undefined;
   }
 
@@ -109,17 +108,17 @@ export class CachePurges {
     this.#statuses.set(keyOf(purge), { object: objectRefOf('CachePurge', purge), generation, status });
   }
 
-  async #carryOut(purge: CachePurge, atMs: number | undefined): Promise<ReplicaResult> {
+  async #carryOut(purge: CachePurge, finished: FinishedPurge | undefined): Promise<ReplicaResult> {
     const { purger, logger } = this.#options;
     const request = requestOf(purge);
-    const message = this.#refusalOf(purge);
+    const message = this.#refusalOf(request, finished);
     if (message !== undefined) {
       logger.warn({ purge: keyOf(purge), problem: message }, 'CachePurge refused');
       return { result: 'Refused', message };
     }
     try {
       const { objects } = await (this.#unrecorded.get(purge)?.retry() ??
-        purger.purge({ ...request, ...(atMs !== undefined && { atMs }) }));
+        purger.purge({ ...request, ...(finished && { atMs: finished.atMs }) }));
       logger.info(
         { by: `CachePurge ${keyOf(purge)}`, purged: describePurge(request), objects },
         'cache purged',
@@ -142,10 +141,11 @@ export class CachePurges {
     return strangeHosts(request, served.configuration).length === namedHosts(request).length;
   }
 
-  #refusalOf(purge: CachePurge): string | undefined {
-    const request = requestOf(purge);
+  #refusalOf(request: ReturnType<typeof requestOf>, finished: FinishedPurge | undefined): string | undefined {
     const problems = purgeProblems(request);
     if (problems.length > 0) return problems.join('; ');
+    // The routes may have changed since the purge finished, so its hosts are not checked again.
+    if (finished) return finished.refusal;
     const served = this.#served;
     const elsewhere = served ? hostnamesElsewhere(served.cluster, request.namespace) : [];
     const hosts = (served ? strangeHosts(request, served.configuration) : []).filter(

@@ -8,13 +8,20 @@ export type ReplicaResult =
   /** It is tried again. */
   | { readonly result: 'Failed'; readonly message: string };
 
+/** A CachePurge that is over for all replicas. */
+export interface FinishedPurge {
+  /** Milliseconds since 1970. */
+  readonly atMs: number;
+  /** Why it was refused. Absent if it was carried out. */
+  readonly refusal?: string;
+}
+
 /** Reports the results of CachePurges to users. */
 export interface PurgeReports {
-  /** When it was over for all replicas, in ms since 1970; undefined: it is not. */
-  finishedMs(purge: CachePurge): number | undefined;
+  finished(purge: CachePurge): FinishedPurge | undefined;
   /** Of this replica. */
   report(purge: CachePurge, result: ReplicaResult): void;
 }
 
 /** For when no status is written. The results are in the log. */
-export const NO_REPORTS: PurgeReports = { finishedMs: () => undefined, report: () => undefined };
+export const NO_REPORTS: PurgeReports = { finished: () => undefined, report: () => undefined };

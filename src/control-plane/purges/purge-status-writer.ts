@@ -15,10 +15,12 @@ import { type ObservedStatus, type StatusCache } from '../kube/watch/status-cach
 import { WorkQueue } from '../kube/queue/work-queue.js';
 import type { Logger } from '../../shared/telemetry/logger.js';
 import type { Clock } from '../../shared/util/async/clock.js';
+import { defined } from '../../shared/util/collections/collections.js';
 import { messageOf } from '../../shared/util/errors.js';
-import type { PurgeReports, ReplicaResult } from './purge-report.js';
+import type { FinishedPurge, PurgeReports, ReplicaResult } from './purge-report.js';
 import {
   evaluate,
+  refusalIn,
   type ReplicaLine,
   type Verdict,
   withLine,
@@ -100,8 +102,10 @@ export class PurgeStatusWriter implements PurgeReports {
       for (const [key, purge] of purges) if (before.get(key) !== purge) this.#queue.add(key, purge);
   }
 
-  finishedMs(purge: CachePurge): number | undefined {
-    return finishedMsOf(this.#observed(purge)?.status);
+  finished(purge: CachePurge): FinishedPurge | undefined {
+    const status = this.#observed(purge)?.status;
+    const atMs = finishedMsOf(status);
+    return atMs === undefined ? undefined : { atMs, ...defined({ refusal: refusalIn(status) }) };
   }
 
   report(purge: CachePurge, result: ReplicaResult): void {

@@ -40,15 +40,21 @@ export function evaluate(status: unknown, expected: readonly string[] | undefine
   const lines = listAt(status, 'replicas');
   const names = lines.map(nameOf);
   const missing = (expected ?? []).filter((name) => !names.includes(name));
-  const refused = lines.find((line) => textAt(line, 'result') === 'Refused');
+  const refusal = refusalIn(status);
   const failed = lines.find((line) => textAt(line, 'result') === 'Failed');
   if (missing.length > 0 || lines.length === 0) return waiting(`Waiting for ${listed(missing)}.`);
-  if (refused) return verdict('False', 'Refused', `Nothing was purged: ${textAt(refused, 'message') ?? ''}.`);
+  if (refusal !== undefined) return verdict('False', 'Refused', `Nothing was purged: ${refusal}.`);
   if (failed) return waiting(`${nameOf(failed)} is retrying: ${textAt(failed, 'message') ?? ''}.`);
   const objects = lines.reduce<number>((sum, line) => sum + (numberAt(line, 'objects') ?? 0), 0);
   const what = `${count(objects, 'stored response')} ${isSoft ? 'marked as stale' : 'removed'}`;
   const unknown = expected ? '' : '; set kubernetes.published_service to include other replicas';
   return verdict('True', 'Purged', `${what} in ${count(lines.length, 'replica')}${unknown}.`);
+}
+
+/** The message of the first replica that has refused the purge. */
+export function refusalIn(status: unknown): string | undefined {
+  const refused = listAt(status, 'replicas').find((line) => textAt(line, 'result') === 'Refused');
+  return refused === undefined ? undefined : (textAt(refused, 'message') ?? '');
 }
 
 export function withVerdict(status: unknown, { condition, isFinal }: Verdict, nowMs: number): JsonObject {

@@ -6,7 +6,7 @@ import { keyOf } from '../../../../src/control-plane/apis/meta.js';
 import type { PurgeRequest, PurgeResult } from '../../../../src/shared/ir/purge-request.js';
 import { DiskCatchUp } from '../../../../src/control-plane/purges/disk-catch-up.js';
 import { CachePurges } from '../../../../src/control-plane/purges/cache-purges.js';
-import type { ReplicaResult } from '../../../../src/control-plane/purges/purge-report.js';
+import type { FinishedPurge, ReplicaResult } from '../../../../src/control-plane/purges/purge-report.js';
 import { createLogger } from '../../../../src/shared/telemetry/logger.js';
 import { ManualClock, settled } from '../../../support/manual-clock.js';
 import { purgeRequest } from '../../../support/purge-request.js';
@@ -18,7 +18,7 @@ describe('CachePurges', () => {
   const setup = (cluster = EMPTY_CLUSTER) => {
     const requests: PurgeRequest[] = [];
     const reported: ReplicaResult[] = [];
-    const finished = new Map<string, number>();
+    const finished = new Map<string, FinishedPurge>();
     const faults: Error[] = [];
     const clock = new ManualClock();
     const purges = new CachePurges({
@@ -31,7 +31,7 @@ describe('CachePurges', () => {
         },
       },
       reports: {
-        finishedMs: ({ metadata }) => finished.get(metadata.name),
+        finished: ({ metadata }) => finished.get(metadata.name),
         report: (_, result) => reported.push(result),
       },
       clock,
@@ -104,9 +104,25 @@ describe('CachePurges', () => {
 
   it('mean what was stored until they were over, for a process that comes later', async () => {
     const { publish, requests, finished } = setup();
-    finished.set('old', 17);
+    finished.set('old', { atMs: 17 });
     await publish(purgeOf('old', { everything: true }));
     expect(requests).to.deep.equal([purgeRequest({ everything: true, namespace: 'shop', atMs: 17 })]);
+  });
+
+  it('stay complete in a later process, although their route has been deleted', async () => {
+    const { publish, requests, finished, purges } = setup();
+    finished.set('old', { atMs: 17 });
+    await publish(purgeOf('old', { hosts: ['deleted.test'] }));
+    expect(JSON.stringify(purges.statuses())).to.contain('"reason":"Purged"').and.not.to.contain('Refused');
+    expect(requests).to.deep.equal([purgeRequest({ hosts: ['deleted.test'], namespace: 'shop', atMs: 17 })]);
+  });
+
+  it('stay refused in a later process, although a route now serves their host', async () => {
+    const { publish, requests, finished, purges } = setup();
+    finished.set('old', { atMs: 17, refusal: 'no route serves shop.test' });
+    await publish(purgeOf('old', { hosts: ['shop.test'] }));
+    expect(JSON.stringify(purges.statuses())).to.contain('Nothing was purged: no route serves shop.test.');
+    expect(requests).to.deep.equal([]);
   });
 
   it('are refused as a whole when another namespace serves a host of them', async () => {
@@ -141,7 +157,7 @@ describe('CachePurges', () => {
       purger,
       clock,
       logger,
-      reports: { finishedMs: () => undefined, report: (_, { result }) => reported.push(result) },
+      reports: { finished: () => undefined, report: (_, { result }) => reported.push(result) },
     }).publish({
       cluster: {
         ...EMPTY_CLUSTER,
