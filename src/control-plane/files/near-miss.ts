@@ -19,7 +19,10 @@ export function describeMissing(
   state: FilesState,
 ): Pick<FileProblem, 'severity' | 'message'> {
   const near = nearMiss(kind, key, state);
-  const hint = near ? `, did you mean ${near.key}?` : '';
+  // The kind of a parent defaults to Gateway.
+  const isSet = kind === 'Gateway' && state.objects.has(`ListenerSet/${key}`);
+  const meant = isSet ? `${key} with kind: ListenerSet` : near?.key;
+  const hint = meant === undefined ? '' : `, did you mean ${meant}?`;
   return { severity: 'warning', message: `${kind} ${key} is not in these files${hint}` };
 }
 

@@ -58,7 +58,7 @@ export const EVENT_REASONS = {
     'The Service of a Gateway is not in use, but may still be wanted. Delete the Service to release its load balancer.',
   StatusNotWritten:
     "The API server refuses the object's status. The message has the reason, and the write is retried.",
-  TargetNotFound: "A policy's target, a route's Gateway or a Gateway's class does not exist.",
+  TargetNotFound: "A policy's target, a route's parent or a Gateway's class does not exist.",
   TLSSecret: 'A served certificate has expired or does not cover the hostname.',
   UnsupportedAnnotation:
     'An Ingress annotation is not supported. If it restricts access, the affected paths fail closed.',

@@ -83,8 +83,8 @@ function nearestGrant(from: string, to: string, cluster: ClusterSnapshot): strin
 function suggestion({ object, reference }: ObjectProblem, cluster: ClusterSnapshot): string {
   if (reference?.state === 'forbidden')
     return nearestGrant(object.namespace, parseNamespacedName(reference.key).namespace, cluster);
-  // The cause has the suggestion for a Gateway or its class.
-  if (reference?.state !== 'absent' || reference.kind.startsWith('Gateway')) return '';
+  // The cause has the suggestion for a parent or a class.
+  if (reference?.state !== 'absent' || /^(?:Gateway|ListenerSet)/.test(reference.kind)) return '';
   const kind = KINDS.find((one) => one.kind === reference.kind)?.kind;
   const meant = kind && nearestKey(reference.key, cluster[kind].keys())?.key;
   return meant === undefined || meant === reference.key ? '' : ` Did you mean ${meant}?`;

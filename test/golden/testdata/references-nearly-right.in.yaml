@@ -45,3 +45,27 @@ spec: {parentRefs: [{name: edge, namespace: default}], rules: [{backendRefs: [{n
 kind: HTTPRoute
 metadata: {name: not-watched, namespace: shop}
 spec: {parentRefs: [{name: edge, namespace: elsewhere}], rules: [{backendRefs: [{name: shop, port: 80}]}]}
+---
+kind: ListenerSet
+metadata: {name: storefront, namespace: shop}
+spec: {parentRef: {name: edge, namespace: infra}, listeners: [{name: http, port: 80, protocol: HTTP, hostname: shop.test}]}
+---
+kind: HTTPRoute
+metadata: {name: without-kind, namespace: shop}
+spec: {parentRefs: [{name: storefront}], rules: [{backendRefs: [{name: shop, port: 80}]}]}
+---
+kind: HTTPRoute
+metadata: {name: without-kind-and-a-letter, namespace: shop}
+spec: {parentRefs: [{name: storefrnt}], rules: [{backendRefs: [{name: shop, port: 80}]}]}
+---
+kind: HTTPRoute
+metadata: {name: set-with-a-letter, namespace: shop}
+spec: {parentRefs: [{kind: ListenerSet, name: storefrnt}], rules: [{backendRefs: [{name: shop, port: 80}]}]}
+---
+kind: HTTPRoute
+metadata: {name: gateway-as-set, namespace: infra}
+spec: {parentRefs: [{kind: ListenerSet, name: edge}], rules: [{backendRefs: [{name: shop, port: 80}]}]}
+---
+kind: HTTPRoute
+metadata: {name: set-of-another-team, namespace: blog}
+spec: {parentRefs: [{name: storefront}], rules: [{backendRefs: [{name: shop, port: 80}]}]}

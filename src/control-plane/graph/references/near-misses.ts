@@ -14,42 +14,66 @@ export interface NearMiss {
   readonly message: Message;
 }
 
+type ParentKind = 'Gateway' | 'ListenerSet';
+type OurParents = Pick<Tables<Rows>, 'gateways' | 'listenerSets'>;
+
 /**
- * Finds objects that would be ours but for a letter or a namespace. Nobody else can tell their authors: who names a
- * Gateway that does not exist gets no status from any controller. What names something that exists is left alone.
+ * Finds objects that would be ours but for a letter, a namespace or a kind. No controller writes a status for a
+ * reference to a parent that does not exist. A reference to an object that exists is left alone.
  *
- * @param strangers routes with a parent that is not ours
+ * @param foreignParentRoutes routes with a parent that is not ours
  */
 export function findNearMisses(
   foreignParentRoutes: List<AnyRoute>,
   cluster: ClusterSnapshot,
-  { gateways, classes }: Pick<Tables<Rows>, 'gateways' | 'classes'>,
+  tables: OurParents & Pick<Tables<Rows>, 'classes'>,
 ): readonly NearMiss[] {
   const routes = foreignParentRoutes.flatMap((route) => {
-    const message = missedParent(route, cluster, gateways);
+    const message = missedParent(route, cluster, tables);
     return message === undefined ? [] : [{ ref: objectRefOf(route.kind, route), message }];
   });
-  return [...routes, ...missedClasses(cluster, classes)];
+  return [...routes, ...missedClasses(cluster, tables.classes)];
 }
 
 function missedParent(
   { metadata, spec }: AnyRoute,
-  { Gateway, Namespace }: ClusterSnapshot,
-  ours: ReadonlyMap<string, unknown>,
+  cluster: ClusterSnapshot,
+  ours: OurParents,
 ): Message | undefined {
   for (const [index, ref] of (spec.parentRefs ?? []).entries()) {
     const { group, kind, name, namespace = metadata.namespace } = ref;
-    if (group !== GATEWAY_GROUP || kind !== 'Gateway' || Gateway.has(`${namespace}/${name}`)) continue;
+    const key = `${namespace}/${name}`;
+    if (group !== GATEWAY_GROUP || !isParentKind(kind) || cluster[kind].has(key)) continue;
     // What is in a namespace that is not watched cannot be known.
-    if (namespace !== metadata.namespace && !Namespace.has(namespace)) continue;
-    const meant = nearestKey(`${namespace}/${name}`, ours.keys())?.key;
+    if (namespace !== metadata.namespace && !cluster.Namespace.has(namespace)) continue;
+    const meant = meantParent(kind, { namespace, name }, ours);
     if (meant !== undefined)
       return atField(
         `spec.parentRefs[${index}]`,
-        suffixed(absentObject('Gateway', `${namespace}/${name}`), `, did you mean ${meant}?`),
+        suffixed(absentObject(kind, key), `, did you mean ${meant}?`),
       );
   }
   return undefined;
+}
+
+function isParentKind(kind: string): kind is ParentKind {
+  return kind === 'Gateway' || kind === 'ListenerSet';
+}
+
+/** The same name with the other kind comes first, because `kind` defaults to Gateway and is easily omitted. */
+function meantParent(
+  kind: ParentKind,
+  { namespace, name }: Pick<ObjectRef, 'namespace' | 'name'>,
+  { gateways, listenerSets }: OurParents,
+): string | undefined {
+  const key = `${namespace}/${name}`;
+  // ListenerSets belong to teams, so those of other namespaces are not suggested.
+  const sets = listenerSets.keys().filter((one) => one.startsWith(`${namespace}/`));
+  const nearest = { Gateway: nearestKey(key, gateways.keys())?.key, ListenerSet: nearestKey(key, sets)?.key };
+  const otherKind = kind === 'Gateway' ? 'ListenerSet' : 'Gateway';
+  const other = nearest[otherKind];
+  if (other === undefined || (other !== key && nearest[kind] !== undefined)) return nearest[kind];
+  return `${other} with kind: ${otherKind}`;
 }
 
 function missedClasses(
