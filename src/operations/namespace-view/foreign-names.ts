@@ -1,8 +1,9 @@
 import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
 import { KINDS } from '../../control-plane/apis/kinds.js';
+import { partsOf } from '../../control-plane/planning/planned-problems.js';
 import { INGRESS_MARK } from '../../shared/formats/object-keys.js';
 import { isRecord } from '../../shared/util/is-record.js';
-import { perObject } from '../../shared/util/lazy.js';
+import { lazy, perObject } from '../../shared/util/lazy.js';
 import type { Served } from '../diagnostics/diagnostics.js';
 
 const HIDDEN_NAME = '(another namespace)';
@@ -35,10 +36,13 @@ export class ForeignNames {
   readonly #namespaces: ReadonlySet<string | undefined>;
   /** The namespaces, `namespace/name` keys and addresses that the namespace's objects contain. */
   readonly #known = new Set<string>();
+  /** The texts with foreign names that the namespace can read in its own conditions and Events. */
+  readonly #published: () => readonly string[];
 
   constructor(namespace: string, all: ClusterSnapshot, own: Served) {
     this.#namespace = namespace;
     this.#namespaces = namespacesOf(all);
+    this.#published = lazy(() => [...new Set(publishedTexts(own))].filter((text) => this.hasName(text)));
     for (const { kind, namespaced } of KINDS)
       if (namespaced && kind !== 'Secret' && kind !== 'ConfigMap')
         for (const object of own.cluster[kind].values()) this.#learn(object);
@@ -65,9 +69,13 @@ export class ForeignNames {
       .join(longest);
   }
 
-  /** Replaces the whole message if it has a foreign name, because it may go on to describe that object. */
+  /**
+   * Replaces the whole message if it has a foreign name, because it may go on to describe that object. The text of one of
+   * the namespace's conditions or Events stays, also after a prefix such as `Listener https: `.
+   */
   withhold(text: string): string {
-    return this.hasName(text) ? HIDDEN_TEXT : text;
+    const isEnd = (end: string): boolean => text.endsWith(end) && !this.hasName(text.slice(0, -end.length));
+    return !this.hasName(text) || this.#published().some(isEnd) ? text : HIDDEN_TEXT;
   }
 
   /** Like {@link withhold}, also for a foreign address. For the errors of requests. */
@@ -114,4 +122,18 @@ export class ForeignNames {
   #learnKey(namespace: string, name: string): void {
     this.#known.add(namespace).add(`${namespace}/${name}`);
   }
+}
+
+/** The messages that the API server gets, and the problems of which they consist. */
+function publishedTexts({ statuses, events }: Served): readonly string[] {
+  // The status of an Ingress has no conditions.
+  const conditions = statuses
+    .filter(({ object }) => object.kind !== 'Ingress')
+    .flatMap(({ status }) => partsOf(status).flatMap((part) => part.conditions));
+  return [...conditions, ...events].flatMap(({ message, problems = [] }) => [
+    message,
+    ...problems
+      .flatMap(({ location, cause }) => [location + cause, cause])
+      .filter((text) => message.includes(text)),
+  ]);
 }

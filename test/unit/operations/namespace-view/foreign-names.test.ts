@@ -1,6 +1,7 @@
 import { expect } from 'chai';
 
 import { EMPTY_CLUSTER } from '../../../../src/control-plane/apis/cluster-snapshot.js';
+import { warning } from '../../../../src/control-plane/planning/events.js';
 import { ForeignNames } from '../../../../src/operations/namespace-view/foreign-names.js';
 import { EMPTY_CONFIGURATION } from '../../../../src/shared/ir/proxy-configuration.js';
 
@@ -46,4 +47,27 @@ describe('the names of other namespaces in a message', () => {
     it(`hide all of "${text}" where it may quote a foreign object`, () => {
       expect(names.guard(text)).to.contain('are not shown');
     });
+});
+
+describe('a message that the namespace has in its own Events', () => {
+  const message = 'the older ListenerSet blog/web has port 443';
+  const object = { kind: 'ListenerSet', namespace: 'shop', name: 'web', uid: 'web' } as const;
+  const informed = new ForeignNames('shop', all, {
+    cluster: own,
+    statuses: [],
+    events: [warning(object, 'HostnameConflict', message)],
+    configuration: EMPTY_CONFIGURATION,
+  });
+
+  it('is shown, also as the problem of a listener', () => {
+    expect(names.withhold(message)).to.contain('are not shown');
+    for (const text of [message, `Listener https: ${message}`])
+      expect(informed.withhold(text)).to.equal(text);
+  });
+
+  it('reveals no other message about the object that it names', () => {
+    for (const text of ['ListenerSet blog/web has no certificate', `Policy infra/auth: ${message}`])
+      expect(informed.withhold(text)).to.contain('are not shown');
+    expect(informed.mask('ListenerSet blog/web')).to.equal('ListenerSet (another namespace)');
+  });
 });
