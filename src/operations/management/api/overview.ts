@@ -21,6 +21,8 @@ export interface Overview {
 }
 
 export const MAX_PROBLEMS = 500;
+/** Several times faster than `toLocaleString`, which matters when thousands of routes fail. */
+const COUNT = new Intl.NumberFormat('en');
 
 export interface ReplicaInfo {
   readonly name: string;
@@ -65,7 +67,7 @@ export interface ResponseShare {
 }
 
 export function errorShareText({ errors, requests }: ResponseShare): string {
-  const counts = `${errors.toLocaleString('en')} of ${requests.toLocaleString('en')}`;
+  const counts = `${COUNT.format(errors)} of ${COUNT.format(requests)}`;
   return `${percentText(errors / requests)} of requests got a server error in the last minute (${counts}).`;
 }
 
