@@ -23,7 +23,6 @@ import { readDefaultCertificate } from '../control-plane/secrets/default-certifi
 import { replicaName } from './environment/replica-name.js';
 import { awaitShutdownDelay, usesHostNetwork } from './shutdown-delay.js';
 import { DemoOrigin } from './demo-origin.js';
-import { failingBackendEvents } from '../control-plane/status/failing-backends.js';
 import { openManagementPort, openMetricsPort } from './management-port.js';
 import { createMemoryCheck, type MemoryCheck } from './memory-check.js';
 import { NginxMetrics } from './nginx-metrics/nginx-metrics.js';
@@ -337,6 +336,7 @@ export class GatewayProcess {
       nginxConfigMap: () =>
         this.#outcome?.cluster.ConfigMap.get(this.#options$.value.kubernetes.ingress.nginxConfigMap ?? ''),
       purger: this.#diskCatchUp,
+      outages: this.#environment.writers.outages,
       tokens: this.#environment.tokens,
       replicas: this.#environment.replicas,
       sessionKeys: () => this.#sessionKeys,
@@ -393,7 +393,6 @@ export class GatewayProcess {
     const log = new EndpointLog(this.#logger);
     endpoints.onChange = () => {
       log.update(endpoints.impaired);
-      this.#publishStatuses();
     };
   }
 
@@ -464,10 +463,8 @@ export class GatewayProcess {
       this.#firewallCheck.problems,
     );
     this.#container.get(TOKENS.StatusStore).publish(statuses);
-    const { impaired } = this.#container.get(TOKENS.Engine).endpoints;
     const { cluster, configuration } = outcome;
     const events = outcome.events.concat(
-      failingBackendEvents(impaired, cluster),
       this.#rollouts.of(configuration.upstreams, cluster, this.#container.get(TOKENS.Clock).now()),
     );
     this.#environment.writers.publish({ ...outcome, statuses, events });

@@ -49,6 +49,8 @@ import { trafficText } from '../shared/telemetry/traffic-text.js';
 import type { NginxMetrics } from './nginx-metrics/nginx-metrics.js';
 import { writeScrape } from './scrape.js';
 import { PurgeRelay, RELAY_PATH } from './purge-relay.js';
+import type { OutageSink } from '../control-plane/status/sinks.js';
+import { OutageEvents } from '../operations/diagnostics/outage-events.js';
 import { RouteFailovers } from '../operations/diagnostics/route-failovers.js';
 import { RuleFailures } from '../operations/diagnostics/rule-failures.js';
 import { replicaName } from './environment/replica-name.js';
@@ -67,6 +69,7 @@ export interface ProcessState extends Pick<ProbeView, 'readiness'>, Pick<Managem
   readonly loggedHeaders: () => readonly string[];
   readonly nginxConfigMap: () => ConfigMap | undefined;
   readonly purger: CachePurger;
+  readonly outages: OutageSink;
   readonly tokens: TokenReviewer | undefined;
   readonly replicas: Environment['replicas'];
   readonly sessionKeys: () => readonly string[];
@@ -152,7 +155,11 @@ export async function openManagementPort(
   });
   const sources = { diagnostics, cache, tail, advisor, statuses: state.statuses, served: state.outcome };
   return {
-    ...withSampling(server, [history, responses]),
+    ...withSampling(server, [
+      history,
+      responses,
+      new OutageEvents(() => diagnostics.outages(), state.outages, clock),
+    ]),
     responder: new NamespaceResponder({
       ...sources,
       nginxConfigMap: state.nginxConfigMap,
@@ -226,7 +233,7 @@ function cacheViewOf(container: Container): CacheView {
 /** Samples the traffic for as long as the port is open. */
 function withSampling(
   server: ManagementServer,
-  samplers: readonly (TrafficHistory | RecentResponses)[],
+  samplers: readonly (TrafficHistory | RecentResponses | OutageEvents)[],
 ): Pick<ManagementServer, 'port' | 'close'> {
   const sampling = new AbortController();
   for (const sampler of samplers) void sampler.run(sampling.signal);

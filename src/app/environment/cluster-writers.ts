@@ -23,11 +23,11 @@ import { EventRecorder } from '../../control-plane/kube/events/event-recorder.js
 import { NO_REPORTS, type PurgeReports } from '../../control-plane/purges/purge-report.js';
 import { PurgeStatusWriter } from '../../control-plane/purges/purge-status-writer.js';
 import { replicaNames } from '../../control-plane/purges/replica-names.js';
-import { DelayedEventSink } from '../../control-plane/status/delayed-event-sink.js';
 import { HostRecordWriter } from '../../control-plane/status/host-record-writer.js';
 import { InfrastructureWriter } from '../../control-plane/status/infrastructure-writer.js';
 import { KubeEventSink } from '../../control-plane/status/kube-event-sink.js';
 import { overlayServiceProblems } from '../../control-plane/status/overlay-problems.js';
+import type { OutageSink } from '../../control-plane/status/sinks.js';
 import { objectKey } from '../../control-plane/status/status-key.js';
 import type { StatusMetrics } from '../../control-plane/status/status-write.js';
 import { StatusWriter } from '../../control-plane/status/status-writer.js';
@@ -44,7 +44,6 @@ export class ClusterWriters implements OutcomeWriters {
   readonly #statuses: StatusWriter;
   readonly #recorder: EventRecorder;
   readonly #events: KubeEventSink;
-  readonly #delayedEvents: DelayedEventSink;
   readonly #infrastructure: InfrastructureWriter;
   readonly #hostRecord: HostRecordWriter;
   #isReady = false;
@@ -82,7 +81,6 @@ export class ClusterWriters implements OutcomeWriters {
       apiVersionOf: (kind) => servedVersion(discovery, kind),
       logger: eventLogger,
     });
-    this.#delayedEvents = new DelayedEventSink(this.#events, clock);
     this.#infrastructure = new InfrastructureWriter({
       client,
       leadership$,
@@ -110,6 +108,10 @@ export class ClusterWriters implements OutcomeWriters {
 
   get purges(): PurgeReports {
     return this.#purges ?? NO_REPORTS;
+  }
+
+  get outages(): OutageSink {
+    return this.#events;
   }
 
   hasOwnStatus(key: StatusKey): boolean {
@@ -146,7 +148,7 @@ export class ClusterWriters implements OutcomeWriters {
       addresses,
     });
     const problems = [...this.#infrastructure.problems, ...this.#statuses.problems];
-    this.#delayedEvents.publish(problems.length > 0 ? [...events, ...problems] : events, existsIn(cluster));
+    this.#events.publish(problems.length > 0 ? [...events, ...problems] : events, existsIn(cluster));
   }
 
   start(): void {
@@ -161,7 +163,6 @@ export class ClusterWriters implements OutcomeWriters {
   async stop(): Promise<void> {
     this.#hostRecord.stop();
     this.#infrastructure.stop();
-    this.#delayedEvents.stop();
     this.#events.stop();
     this.#purges?.stop();
     this.#recorder.stop();

@@ -56,6 +56,7 @@ export function connectFiles({
     writers: {
       leadership$: neverLeading().leadership$,
       purges: NO_REPORTS,
+      outages: events,
       publish: (outcome) => {
         events.publish(outcome.events, existsIn(outcome.cluster));
       },

@@ -14,6 +14,7 @@ import type { PurgeReports } from '../../control-plane/purges/purge-report.js';
 import type { PurgeTimes } from '../../control-plane/purges/purge-times.js';
 import type { Replica } from '../../control-plane/purges/replica-names.js';
 import type { QueryAccess } from '../../control-plane/queries/query-runner.js';
+import type { OutageSink } from '../../control-plane/status/sinks.js';
 import type { Problem } from '../../operations/management/api/overview.js';
 import { PROBLEMS } from '../../shared/causes/object-problems.js';
 
@@ -77,6 +78,7 @@ export interface OutcomeWriters {
   readonly leadership$: Observable<Leadership>;
   /** Receives this replica's results of CachePurges. */
   readonly purges: PurgeReports;
+  readonly outages: OutageSink;
   /** State: what is published later replaces it. */
   publish(outcome: PassOutcome): void;
   start(): void;

@@ -22,8 +22,11 @@ export const EVENT_REASONS = {
     "Users may share personal pages: `bypass.cookies: ['*']` misses OpenID Connect cookies, or a filter sets a lifetime.",
   Conflicted: AS_CONDITION,
   EndpointsFailing:
-    'All endpoints of a Service are failing health checks or requests. They still receive requests.',
+    'All endpoints of a backend are failing health checks or requests. They still receive requests.',
+  FailingOver: 'The requests for a backend of the route [go to another backend](../guides/failover.md).',
   GrantMissing: AS_CONDITION,
+  HighErrorRate:
+    'A [high share](../guides/troubleshooting.md#what-status-reports) of the requests for the route, or for one of its backends, got a server error.',
   HostnameConflict: 'An older object owns the hostname. The message identifies the owner.',
   IgnoredSetting:
     'A key of an ingress-nginx ConfigMap has no effect. The message names the replacement, if there is one.',
@@ -37,7 +40,8 @@ export const EVENT_REASONS = {
   InvalidParameters: AS_CONDITION,
   NoEffect:
     'A selector of the policy matches nothing, its IP ACL allows every client, it has no settings, or a directive, user or certificate is skipped.',
-  NoEndpoints: 'A Service has had no ready pod for 30 seconds. Its share of requests gets 503.',
+  NoEndpoints:
+    'A backend of the route has no ready endpoint. Its share of requests gets 503, or [waits](../guides/scale-to-zero.md).',
   NotGranted: AS_CONDITION,
   NoValidCACertificate: AS_CONDITION,
   PathConflict:

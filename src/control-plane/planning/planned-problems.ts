@@ -26,12 +26,9 @@ export function plannedProblems(
       ),
     ),
   );
-  const ofEvents = events
-    // Endpoints are no property of a manifest, and `status` reports them without the Event's delay.
-    .filter(({ reason }) => reason !== 'NoEndpoints')
-    .flatMap((event) =>
-      (event.problems ?? []).map((one) => ({ ...one, object: event.object, listener: event.part, event })),
-    );
+  const ofEvents = events.flatMap((event) =>
+    (event.problems ?? []).map((one) => ({ ...one, object: event.object, listener: event.part, event })),
+  );
   const distinct = new Map<string, ObjectProblem>();
   for (const problem of [...ofConditions, ...ofEvents] satisfies readonly ObjectProblem[]) {
     const { object, listener, field, cause, reference } = problem;

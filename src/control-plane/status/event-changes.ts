@@ -24,13 +24,13 @@ export function eventChanges(
   for (const event of before) {
     // A problem whose wording changed is not resolved.
     if (isWarning(event) && !lasting.has(problemKey(event)) && exists(event.object)) {
-      healed.set(problemKey(event), toHealed(event));
+      healed.set(problemKey(event), resolvedEvent(event));
     }
   }
   return [...appeared, ...healed.values()];
 }
 
-function toHealed({ object, reason }: PlannedEvent): PlannedEvent {
+export function resolvedEvent({ object, reason }: PlannedEvent): PlannedEvent {
   return { object, type: 'Normal', reason: 'Resolved', message: `${reason} is resolved` };
 }
 
@@ -38,7 +38,8 @@ function isWarning({ type }: PlannedEvent): boolean {
   return type === 'Warning';
 }
 
-function problemKey({ object, reason }: PlannedEvent): string {
+/** The same for all Events about one problem of an object, whatever their wording. */
+export function problemKey({ object, reason }: PlannedEvent): string {
   return JSON.stringify([object.kind, object.namespace, object.name, object.uid, reason]);
 }
 

@@ -3,7 +3,7 @@ import type { ObjectRef } from '../apis/object-ref.js';
 import type { Logger } from '../../shared/telemetry/logger.js';
 import type { Clock } from '../../shared/util/async/clock.js';
 import { eventChanges } from './event-changes.js';
-import type { EventSink } from './sinks.js';
+import type { EventSink, OutageSink } from './sinks.js';
 
 export interface LoggedEvent extends PlannedEvent {
   /** Milliseconds since 1970. */
@@ -13,7 +13,9 @@ export interface LoggedEvent extends PlannedEvent {
 const MAX_EVENTS = 1000;
 
 /** Events without an API server: written to the log, and the last ones kept for the management port. */
-export class EventLog implements EventSink {
+export class EventLog implements EventSink, OutageSink {
+  readonly isRecording = true;
+  readonly backlog = 0;
   readonly #clock: Clock;
   readonly #logger: Logger;
   #planned: readonly PlannedEvent[] = [];
@@ -25,8 +27,16 @@ export class EventLog implements EventSink {
   }
 
   publish(events: readonly PlannedEvent[], exists: (object: ObjectRef) => boolean): void {
-    const changes = eventChanges(this.#planned, events, exists);
+    this.#log(eventChanges(this.#planned, events, exists));
     this.#planned = events;
+  }
+
+  recordOutage(event: PlannedEvent): boolean {
+    this.#log([event]);
+    return true;
+  }
+
+  #log(changes: readonly PlannedEvent[]): void {
     const at = this.#clock.now();
     for (const { object, type, reason, message } of changes) {
       const { kind, namespace, name } = object;

@@ -3,14 +3,14 @@ import type { Observable, Subscription } from 'rxjs';
 import type { Kind } from '../apis/kinds.js';
 import type { PlannedEvent } from '../planning/events.js';
 import type { ObjectRef } from '../apis/object-ref.js';
-import type { EventRecorder } from '../kube/events/event-recorder.js';
+import type { EventRecorder, RecordOptions } from '../kube/events/event-recorder.js';
 import type { Leadership, LeadershipTerm } from '../kube/election/leadership.js';
 import type { Logger } from '../../shared/telemetry/logger.js';
 import { eventChanges } from './event-changes.js';
-import type { EventSink } from './sinks.js';
+import type { EventSink, OutageSink } from './sinks.js';
 
 export interface KubeEventSinkOptions {
-  readonly recorder: Pick<EventRecorder, 'record'>;
+  readonly recorder: Pick<EventRecorder, 'record' | 'backlog'>;
   readonly leadership$: Observable<Leadership>;
   /** `group/version` by which a kind is served. */
   readonly apiVersionOf: (kind: Kind) => string;
@@ -18,7 +18,7 @@ export interface KubeEventSinkOptions {
 }
 
 /** Records Events while this process leads. A new leader records only what its predecessor has not. */
-export class KubeEventSink implements EventSink {
+export class KubeEventSink implements EventSink, OutageSink {
   readonly #options: KubeEventSinkOptions;
   #events: readonly PlannedEvent[] = [];
   #term: LeadershipTerm | undefined;
@@ -57,15 +57,25 @@ export class KubeEventSink implements EventSink {
     if (this.#term !== undefined) this.#takingOver = false;
   }
 
-  #record(
-    { object, type, reason, message }: PlannedEvent,
-    { unlessRecorded }: { unlessRecorded: boolean },
-  ): void {
-    if (this.#term === undefined) return;
+  get isRecording(): boolean {
+    return this.#term !== undefined;
+  }
+
+  get backlog(): number {
+    return this.#options.recorder.backlog;
+  }
+
+  /** A new leader counts a lasting outage again, because the Event that it finds may be that of an earlier outage. */
+  recordOutage(event: PlannedEvent): boolean {
+    return this.#record(event, { isOutage: true });
+  }
+
+  #record({ object, type, reason, message }: PlannedEvent, options: Omit<RecordOptions, 'term'>): boolean {
+    if (this.#term === undefined) return false;
     const apiVersion = this.#options.apiVersionOf(object.kind);
-    this.#options.recorder.record(
+    return this.#options.recorder.record(
       { object: { apiVersion, ...object }, type, reason, message },
-      { term: this.#term, unlessRecorded },
+      { term: this.#term, ...options },
     );
   }
 }

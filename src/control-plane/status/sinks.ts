@@ -11,6 +11,16 @@ export interface EventSink {
   publish(events: readonly PlannedEvent[], exists: (object: ObjectRef) => boolean): void;
 }
 
+/** Receives single Events about outages, which no pass plans. */
+export interface OutageSink {
+  /** False while another replica records them. */
+  readonly isRecording: boolean;
+  /** The number of Events of any kind that wait to be written. */
+  readonly backlog: number;
+  /** Returns false if the Event exceeds a rate limit. */
+  recordOutage(event: PlannedEvent): boolean;
+}
+
 /**
  * Receives the planned statuses. A plan is state: it replaces the previous one, which may never be processed.
  */

@@ -163,8 +163,6 @@ export class RouteWriter {
   readonly #requests = new SharedElements<UpstreamRequest>();
   readonly #policies = new SharedElements<CachePolicy>();
   readonly #controls = new SharedElements<AccessControl>();
-  /** Keys of upstreams. */
-  #changedUsage = new Set<string>();
   readonly #interner = new Interner();
   #hosts: List<HostWithRoutes> = [];
   #coverage: PolicyCoverage = {
@@ -210,21 +208,9 @@ export class RouteWriter {
     };
   }
 
-  /** The routes that need an upstream. */
-  usersOf(upstream: string): readonly WrittenRoute[] {
-    return [...this.#requests.usersOf(upstream)].flatMap((key) => this.#served.get(key)?.written ?? []);
-  }
-
   /** The routes that have a cache policy. */
   usersOfPolicy(policy: string): readonly WrittenRoute[] {
     return [...this.#policies.usersOf(policy)].flatMap((key) => this.#served.get(key)?.written ?? []);
-  }
-
-  /** The keys of the upstreams for which `usersOf` may have changed since the last call. */
-  takeChangedUsage(): ReadonlySet<string> {
-    const keys = this.#changedUsage;
-    this.#changedUsage = new Set();
-    return keys;
   }
 
   /** The keys of the routes that a host starts or stops using. */
@@ -306,8 +292,6 @@ export class RouteWriter {
   }
 
   #exchange(user: string, before: WrittenRoute | undefined, after: WrittenRoute | undefined): void {
-    for (const written of [before, after])
-      for (const { key } of written?.requests ?? []) this.#changedUsage.add(key);
     this.#linkCaller(user, before, after);
     this.#noteOrderProblems(user, after);
     this.#requests.exchange(user, before?.requests, after?.requests);

@@ -55,7 +55,6 @@ import { OrderConditions, orderEvents } from './order-reports.js';
 import { ListenerWriter } from './listeners.js';
 import type { ReplicaIdentity } from './locality.js';
 import { ownershipOf } from './narrowed-listeners.js';
-import { NoEndpointsEvents } from './no-endpoints-events.js';
 import { withRestoredHosts } from './restored-hosts.js';
 import { RouteWriter } from './routes.js';
 import { SocketCollector } from './sockets.js';
@@ -176,7 +175,6 @@ class TranslatorState {
   readonly #stableControls = new StableValues<AccessControl>();
   readonly #events = new EventSet();
   readonly #cacheWarnings = new CacheWarnings();
-  readonly #noEndpoints = new NoEndpointsEvents();
   readonly #certificates: CertificateWriter;
   readonly #defaultServers: DefaultServers;
   readonly #written = new Memo<Written>((_, written) => written);
@@ -226,7 +224,6 @@ class TranslatorState {
       'caching',
       this.#cacheWarnings.eventsOf({ routes, policies, accessControls }, this.#routes),
     );
-    this.#events.follow('endpoints', this.#noEndpoints.of(upstreams, this.#routes));
     return {
       configuration: {
         listeners,

@@ -9,7 +9,7 @@ import { standbysOf } from '../../shared/ir/http.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import type { StoringState } from '../../shared/ir/storing-state.js';
 import type { Upstream } from '../../shared/ir/upstream.js';
-import { compareText } from '../../shared/util/collections/collections.js';
+import { compareText, defined } from '../../shared/util/collections/collections.js';
 import { perObject } from '../../shared/util/lazy.js';
 import { EXPIRY_WARNING_MS, type InventoryEntry } from '../management/api/certificates.js';
 import { bySeverity, type Problem } from '../management/api/overview.js';
@@ -33,7 +33,9 @@ import {
 } from './unmatched-requests.js';
 import { remedyOf } from '../../shared/causes/object-problems.js';
 import { unservedRoutes } from './unserved-routes.js';
-import { slicePortMismatch } from './slice-port-mismatch.js';
+import { slicePortMismatch } from './service-slices.js';
+import { type Outages, outagesOf } from './outages.js';
+import { servedLabels } from './served-labels.js';
 
 /** The result of the last pass of the control plane. */
 export interface Served extends PlannedObjects {
@@ -83,7 +85,7 @@ export class Diagnostics {
 
   /** Errors first. */
   problems(): readonly Problem[] {
-    const { inputProblems, tiers, now, responses } = this.#sources;
+    const { inputProblems, tiers, now } = this.#sources;
     const served = this.#sources.served();
     const general = [...inputProblems(), ...tiers().flatMap(tierProblems)];
     if (!served) return general;
@@ -97,8 +99,28 @@ export class Diagnostics {
       ...literalPatterns(served.configuration),
       ...this.#refusalProblems(served, ofObjects),
     ];
-    const pairs = responses?.().filter(({ route }) => this.#index(served).has(route)) ?? [];
-    return [...errorShareProblems(pairs, known), ...known].sort(bySeverity);
+    return [...errorShareProblems(this.#responses(served), known), ...known].sort(bySeverity);
+  }
+
+  /** The problems of endpoints and traffic, by the object that they affect. */
+  outages(): Outages | undefined {
+    const { isStandalone, impaired } = this.#sources;
+    const served = this.#sources.served();
+    if (!served) return undefined;
+    const sources = {
+      cluster: served.cluster,
+      isStandalone,
+      ofBackends: this.#backendProblems(served),
+      // Another problem may explain the errors, but does not say that clients were affected.
+      ofErrorShares: errorShareProblems(this.#responses(served), []),
+      failovers: this.#index(served).failovers(this.#endpointStates()),
+      impaired: impaired(),
+    };
+    return outagesOf(sources, servedLabels(served.configuration).route());
+  }
+
+  #responses(served: Served): readonly PairResponses[] {
+    return this.#sources.responses?.().filter(({ route }) => this.#index(served).has(route)) ?? [];
   }
 
   /** With those that are not served. */
@@ -211,7 +233,13 @@ export class Diagnostics {
     const fix = 'Restore the endpoints of the first backend. Its requests then return by themselves.';
     return this.#index(served)
       .failovers(this.#endpointStates())
-      .map((failover) => ({ severity: 'warning', ...failover, fix }));
+      .map(({ subject, cause, atMs }) => ({
+        severity: 'warning',
+        subject,
+        cause,
+        ...defined({ atMs }),
+        fix,
+      }));
   }
 
   /** An invalid policy closes the routes that it guards, while their own conditions stay true. */

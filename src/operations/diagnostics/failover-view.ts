@@ -15,6 +15,8 @@ export type Backends = Pick<HttpRule, 'backends' | 'failover' | 'matchesDecodedP
 interface Distribution extends Pick<RuleView, 'failover' | 'failoverAtMs'> {
   /** The current share of each backend, from 0 to 1. */
   readonly shares: readonly number[];
+  /** Set with `failover`: the backends whose requests go elsewhere. */
+  readonly replaced?: readonly WeightedBackend[];
 }
 
 interface Situation {
@@ -36,6 +38,7 @@ export function distributionOf(situation: Situation, method?: string): Distribut
   if (replacedIn(current).length > 0)
     return {
       shares,
+      replaced: replacedIn(current),
       failover: `Failing over ${movesText(current)}.${method ? '' : writesText(situation, current)}`,
     };
   const former = destinationsOf({ rule, upstreams, states: states.asLastKnown() }, isWrite);
@@ -47,6 +50,7 @@ export function distributionOf(situation: Situation, method?: string): Distribut
   });
   return {
     shares,
+    replaced,
     failover: `Failed over ${movesText(former)}. The next request tries ${namesOf(replaced)} again.`,
     ...defined({ failoverAtMs: times.toSorted((a, b) => b - a)[0] }),
   };

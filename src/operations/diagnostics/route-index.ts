@@ -38,6 +38,11 @@ interface RoutedRequest {
   readonly virtualHost: string | undefined;
 }
 
+interface Failover extends Pick<Problem, 'subject' | 'cause' | 'atMs'> {
+  /** The ids of the backends whose requests go elsewhere. */
+  readonly replaced: readonly string[];
+}
+
 /** Keys of access controls that come from the configuration file start with their section, such as `ip_acls/`. */
 const CONFIGURED_CONTROL = /^[a-z_]+s\/[^/]+$/;
 
@@ -104,14 +109,16 @@ export class RouteIndex {
   }
 
   /** The routes that are failing over, each with what replaces what. */
-  failovers(states: EndpointStates): readonly Pick<Problem, 'subject' | 'cause' | 'atMs'>[] {
+  failovers(states: EndpointStates): readonly Failover[] {
     return [...this.#routes.keys(), ...this.#streams.keys()].flatMap((id) => {
-      const times = this.#rulesOf(id).flatMap((rule) => {
+      const found = this.#rulesOf(id).flatMap((rule): readonly Failover[] => {
         if (!rule.failover) return [];
-        const { failover, failoverAtMs } = distributionOf({ rule, upstreams: this.#upstreams, states });
-        return failover === undefined ? [] : [[failover, failoverAtMs] as const];
+        const distribution = distributionOf({ rule, upstreams: this.#upstreams, states });
+        const { failover: cause, failoverAtMs: atMs } = distribution;
+        const replaced = distribution.replaced?.map(({ upstream = '' }) => backendId(upstream)) ?? [];
+        return cause === undefined ? [] : [{ subject: id, cause, replaced, ...defined({ atMs }) }];
       });
-      return Array.from(new Map(times), ([cause, atMs]) => ({ subject: id, cause, ...defined({ atMs }) }));
+      return [...new Map(found.map((one) => [one.cause, one])).values()];
     });
   }
 
@@ -254,7 +261,10 @@ export class RouteIndex {
     states: EndpointStates,
     method?: string,
   ): Pick<RuleView, 'backends' | 'failover' | 'failoverAtMs'> {
-    const { shares, ...failover } = distributionOf({ rule, upstreams: this.#upstreams, states }, method);
+    const { shares, failover, failoverAtMs } = distributionOf(
+      { rule, upstreams: this.#upstreams, states },
+      method,
+    );
     const standbys = rule.failover?.standbys ?? [];
     const backends = rule.backends.map(
       ({ upstream: key = '', refusal: own, policy = rulePolicy }, index): BackendView => {
@@ -281,7 +291,7 @@ export class RouteIndex {
         };
       },
     );
-    return { backends, ...failover };
+    return { backends, ...defined({ failover, failoverAtMs }) };
   }
 
   #locations(): readonly Location[] {

@@ -506,8 +506,6 @@ statuses:
           - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved, but spec.authentication.basic.usersFrom: Secret shop/users: line 2: invalid password hash: not a bcrypt, apr1, SHA, SHA-256 crypt or SHA-512 crypt hash"
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute shop/web NoEndpoints: Service auth/login has no ready endpoint for port 4180; its share of requests gets 503"
-  - "Warning HTTPRoute shop/web NoEndpoints: Service shop/web has no ready endpoint for port 80; its share of requests gets 503"
   - 'Warning TricksterTrafficPolicy shop/broken Invalid: spec.authentication.basic.usersFrom: Secret shop/plain: user "carol": invalid password hash: not a bcrypt, apr1, SHA, SHA-256 crypt or SHA-512 crypt hash'
   - "Warning TricksterTrafficPolicy shop/everybody NoEffect: spec.authentication.basic.usersFrom: Secret shop/users: line 2: invalid password hash: not a bcrypt, apr1, SHA, SHA-256 crypt or SHA-512 crypt hash"
   - "Warning TricksterTrafficPolicy shop/missing Invalid: Secret shop/nobody in spec.authentication.basic.usersFrom does not exist"

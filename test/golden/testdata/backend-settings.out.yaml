@@ -415,7 +415,4 @@ statuses:
           - "Accepted True Accepted: The route is accepted"
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
 events:
-  - "Warning GRPCRoute shop/api NoEndpoints: Service shop/cart has no ready endpoint for port 80; its share of requests gets 503"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute shop/web NoEndpoints: Service shop/cart has no ready endpoint for port 80; its share of requests gets 503"
-  - "Warning HTTPRoute shop/web NoEndpoints: Service shop/web has no ready endpoint for port 80; its share of requests gets 503"

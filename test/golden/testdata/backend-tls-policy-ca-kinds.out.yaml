@@ -158,4 +158,3 @@ statuses:
 events:
   - 'Warning BackendTLSPolicy ns/web InvalidKind: spec.validation.caCertificateRefs[1]: Certificate of group "cert-manager.io" is not supported for CA certificates; use a core ConfigMap or Secret, or a ClusterTrustBundle'
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute ns/from-secret NoEndpoints: Service ns/from-secret has no ready endpoint for port 443; its share of requests gets 503"

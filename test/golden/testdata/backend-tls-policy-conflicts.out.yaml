@@ -402,8 +402,4 @@ events:
   - "Warning BackendTLSPolicy ns/section-b Conflicted: The older BackendTLSPolicy ns/section-a has the same target (Port https of Service ns/two); merge the two policies"
   - "Warning BackendTLSPolicy ns/whole-younger Conflicted: The older BackendTLSPolicy ns/whole-older has the same target (Service ns/two); merge the two policies"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute ns/both NoEndpoints: Service ns/two has no ready endpoint for port 443; its share of requests gets 503"
-  - "Warning HTTPRoute ns/both NoEndpoints: Service ns/two has no ready endpoint for port 80; its share of requests gets 503"
   - "Warning HTTPRoute ns/both Rejected: spec.rules[2].backendRefs[0]: Service ns/faulty port 443: BackendTLSPolicy ns/faulty-older: spec.validation.caCertificateRefs[0]: ConfigMap ns/nowhere does not exist"
-  - "Warning HTTPRoute ns/mirrored NoEndpoints: Service ns/plain has no ready endpoint for port 80; its share of requests gets 503"
-  - "Warning HTTPRoute ns/mirrored NoEndpoints: Service ns/shadow has no ready endpoint for port 443; its share of requests gets 503"

@@ -223,9 +223,3 @@ statuses:
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute ns/all NoEndpoints: Service ns/section-first has no ready endpoint for port 443; its share of requests gets 503"
-  - "Warning HTTPRoute ns/all NoEndpoints: Service ns/section-first has no ready endpoint for port 80; its share of requests gets 503"
-  - "Warning HTTPRoute ns/all NoEndpoints: Service ns/two-ports has no ready endpoint for port 443; its share of requests gets 503"
-  - "Warning HTTPRoute ns/all NoEndpoints: Service ns/two-ports has no ready endpoint for port 80; its share of requests gets 503"
-  - "Warning HTTPRoute ns/all NoEndpoints: Service ns/whole-first has no ready endpoint for port 443; its share of requests gets 503"
-  - "Warning HTTPRoute ns/all NoEndpoints: Service ns/whole-first has no ready endpoint for port 80; its share of requests gets 503"

@@ -401,7 +401,5 @@ events:
   - "Warning GRPCRoute infra/rpc Rejected: spec.rules[0].backendRefs[0]: Service infra/apps port 81: BackendTLSPolicy infra/no-ca: spec.validation.caCertificateRefs[0]: ConfigMap infra/ghost does not exist"
   - "Warning Gateway infra/edge TLSSecret: Listener ended: No certificate covers ended.test, so clients will reject the connection"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute infra/bad NoEndpoints: Service infra/apps has no ready endpoint for port 80; its share of requests gets 503"
   - 'Warning HTTPRoute infra/bad Rejected: spec.rules[0].backendRefs[0]: Service infra/apps port 81: BackendTLSPolicy infra/no-ca: spec.validation.caCertificateRefs[0]: ConfigMap infra/ghost does not exist; spec.rules[1].backendRefs[0]: Service infra/apps port 82: appProtocol "https" requires a BackendTLSPolicy for the Service; spec.rules[2].backendRefs[0]: Service infra/apps port 83: appProtocol "redis" is not supported; spec.rules[3].filters[0].backendRef: Service infra/apps port 82: appProtocol "https" requires a BackendTLSPolicy for the Service'
-  - "Warning HTTPRoute infra/good NoEndpoints: Service infra/apps has no ready endpoint for port 80; its share of requests gets 503"
   - 'Warning TLSRoute infra/ended Rejected: spec.rules[0].backendRefs[0]: Service infra/apps port 82: appProtocol "https" requires a BackendTLSPolicy for the Service'

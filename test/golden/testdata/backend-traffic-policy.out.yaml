@@ -228,9 +228,6 @@ statuses:
     ancestors: []
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute infra/shop NoEndpoints: Service infra/v1 has no ready endpoint for port 80; its share of requests gets 503"
-  - "Warning HTTPRoute infra/shop NoEndpoints: Service infra/v2 has no ready endpoint for port 80; its share of requests gets 503"
-  - "Warning HTTPRoute infra/third NoEndpoints: Service infra/v3 has no ready endpoint for port 80; its share of requests gets 503"
   - "Warning XBackendTrafficPolicy infra/faulty Invalid: sessionPersistence.sessionName is not a valid cookie or header name"
   - "Warning XBackendTrafficPolicy infra/newer Conflicted: The older XBackendTrafficPolicy infra/older has the same target; merge the two policies"
   - "Warning XBackendTrafficPolicy infra/target-missing TargetNotFound: Service infra/ghost in spec.targetRefs does not exist"

@@ -539,9 +539,4 @@ statuses:
           - "Effective True Effective: The policy is in effect"
           - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
 events:
-  - "Warning GRPCRoute ns/calls NoEndpoints: Service ns/b has no ready endpoint for port 81; its share of requests gets 503"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute ns/plain NoEndpoints: Service ns/a has no ready endpoint for port 80; its share of requests gets 503"
-  - "Warning HTTPRoute ns/shop NoEndpoints: Service ns/a has no ready endpoint for port 80; its share of requests gets 503"
-  - "Warning HTTPRoute ns/shop NoEndpoints: Service ns/b has no ready endpoint for port 80; its share of requests gets 503"
-  - "Warning HTTPRoute ns/shop NoEndpoints: Service ns/b has no ready endpoint for port 81; its share of requests gets 503"

@@ -111,4 +111,3 @@ statuses:
           - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute ns/shop NoEndpoints: Service ns/a has no ready endpoint for port 80; its share of requests gets 503"

@@ -361,7 +361,6 @@ statuses:
           - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute ns/shop NoEndpoints: Service ns/a has no ready endpoint for port 80; its share of requests gets 503"
   - 'Warning TricksterCachePolicy ns/invalid-duration Invalid: spec.maxTTL: "60" is not a duration with a unit'
   - 'Warning TricksterCachePolicy ns/invalid-header Invalid: spec.responseHeaders: "x-a" is listed more than once; caching is off for the targets'
   - "Warning TricksterCachePolicy ns/invalid-ingress TargetNotFound: Ingress ns/a in spec.targetRefs does not exist"

@@ -384,8 +384,4 @@ statuses:
           - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute infra/anonymous NoEndpoints: Service infra/web has no ready endpoint for port 80; its share of requests gets 503"
-  - "Warning HTTPRoute infra/decided NoEndpoints: Service infra/web has no ready endpoint for port 80; its share of requests gets 503"
-  - "Warning HTTPRoute infra/listed NoEndpoints: Service infra/web has no ready endpoint for port 80; its share of requests gets 503"
   - "Warning HTTPRoute infra/warned CacheNotBypassed: spec.rules[0]: bypass.cookies: ['*'] does not match the gateway's OpenID Connect cookies, so users share responses that say public or s-maxage. Add trickster-oidc-* and __Host-trickster-oidc-* to that list, or set key.authenticated (Private keeps this behavior)"
-  - "Warning HTTPRoute infra/warned NoEndpoints: Service infra/web has no ready endpoint for port 80; its share of requests gets 503"

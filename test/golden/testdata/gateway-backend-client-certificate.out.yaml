@@ -219,4 +219,3 @@ events:
   - 'Warning Gateway infra/c-other-kind InvalidCertificate: spec.tls.backend.clientCertificateRef: ConfigMap of group "" is not supported for certificates; use a core Secret'
   - "Warning Gateway infra/d-no-grant InvalidCertificate: spec.tls.backend.clientCertificateRef: no ReferenceGrant in namespace web permits Secret web/client"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute infra/shop NoEndpoints: Service infra/v1 has no ready endpoint for port 443; its share of requests gets 503"

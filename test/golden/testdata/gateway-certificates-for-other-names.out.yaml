@@ -183,5 +183,4 @@ statuses:
 events:
   - "Warning Gateway ns/older TLSSecret: Listener blog: No certificate covers blog.test, so clients will reject the connection"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute ns/apps NoEndpoints: Service ns/web has no ready endpoint for port 80; its share of requests gets 503"
   - "Warning HTTPRoute ns/apps TLSSecret: No certificate of listener apps of Gateway ns/older covers deep.two.apps.test, so clients will reject the connection"

@@ -216,5 +216,3 @@ statuses:
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute a/b-c NoEndpoints: Service a/x has no ready endpoint for port 80; its share of requests gets 503"
-  - "Warning HTTPRoute a-b/c NoEndpoints: Service a-b/x has no ready endpoint for port 80; its share of requests gets 503"

@@ -211,7 +211,6 @@ statuses:
     conditions:
       - "Accepted True Accepted: The GatewayClass is accepted by this controller"
 events:
-  - "Warning GRPCRoute infra/all NoEndpoints: Service infra/v1 has no ready endpoint for port 80; its share of requests gets 503"
   - "Warning GRPCRoute infra/all PathConflict: A match in spec.rules[3] duplicates one of spec.rules[1], which takes precedence"
   - 'Warning GRPCRoute infra/all UnsupportedFilter: Dropped Rule 2: matches[0].method.service: "(?>x)" is not a valid RE2 expression (error parsing regexp: invalid or unsupported Perl syntax: `(?>`); Rule 3: filters: ExtensionRef K is not supported'
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"

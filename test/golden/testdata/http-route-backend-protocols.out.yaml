@@ -130,8 +130,4 @@ statuses:
           - 'ResolvedRefs False UnsupportedProtocol: spec.rules[0].backendRefs[2]: Service infra/protocols port 82: appProtocol "kubernetes.io/wss" requires a BackendTLSPolicy for the Service; spec.rules[0].backendRefs[3]: Service infra/protocols port 83: appProtocol "HTTPS" requires a BackendTLSPolicy for the Service; spec.rules[0].backendRefs[4]: Service infra/protocols port 84: appProtocol "example.com/gopher" is not supported'
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute infra/shop NoEndpoints: Service infra/protocols has no ready endpoint for port 80; its share of requests gets 503"
-  - "Warning HTTPRoute infra/shop NoEndpoints: Service infra/protocols has no ready endpoint for port 81; its share of requests gets 503"
-  - "Warning HTTPRoute infra/shop NoEndpoints: Service infra/protocols has no ready endpoint for port 85; its share of requests gets 503"
-  - "Warning HTTPRoute infra/shop NoEndpoints: Service infra/protocols has no ready endpoint for port 86; its share of requests gets 503"
   - 'Warning HTTPRoute infra/shop Rejected: spec.rules[0].backendRefs[2]: Service infra/protocols port 82: appProtocol "kubernetes.io/wss" requires a BackendTLSPolicy for the Service; spec.rules[0].backendRefs[3]: Service infra/protocols port 83: appProtocol "HTTPS" requires a BackendTLSPolicy for the Service; spec.rules[0].backendRefs[4]: Service infra/protocols port 84: appProtocol "example.com/gopher" is not supported'

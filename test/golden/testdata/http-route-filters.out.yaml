@@ -376,12 +376,5 @@ statuses:
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute infra/cors-and-auth NoEndpoints: Service infra/auth has no ready endpoint for port 80; its share of requests gets 503"
-  - "Warning HTTPRoute infra/cors-and-auth NoEndpoints: Service infra/auth has no ready endpoint for port 81; its share of requests gets 503"
-  - "Warning HTTPRoute infra/cors-and-auth NoEndpoints: Service infra/v1 has no ready endpoint for port 80; its share of requests gets 503"
   - "Warning HTTPRoute infra/cors-and-auth ServiceNotFound: spec.rules[2].filters[0].backendRef: Service infra/ghost does not exist"
-  - "Warning HTTPRoute infra/modifiers NoEndpoints: Service infra/mirror has no ready endpoint for port 80; its share of requests gets 503"
-  - "Warning HTTPRoute infra/modifiers NoEndpoints: Service infra/v1 has no ready endpoint for port 80; its share of requests gets 503"
   - "Warning HTTPRoute infra/modifiers ServiceNotFound: spec.rules[0].filters[5].backendRef: Service infra/ghost does not exist"
-  - "Warning HTTPRoute infra/redirects NoEndpoints: Service infra/v1 has no ready endpoint for port 80; its share of requests gets 503"
-  - "Warning HTTPRoute infra/set-host NoEndpoints: Service infra/v1 has no ready endpoint for port 80; its share of requests gets 503"

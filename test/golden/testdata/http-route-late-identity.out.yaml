@@ -120,5 +120,4 @@ statuses:
           - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
 events:
   - "Normal GatewayClass /edge Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute shop/route NoEndpoints: Service shop/web has no ready endpoint for port 80; its share of requests gets 503"
   - "Warning HTTPRoute shop/route Rejected: spec.rules[0].backendRefs: TricksterTrafficPolicy shop/limit counts requests by X-User before the ExternalAuth of a backendRef sets it, so they get 500; move ExternalAuth to the filters of the rule"

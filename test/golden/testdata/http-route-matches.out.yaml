@@ -153,5 +153,4 @@ statuses:
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute infra/all NoEndpoints: Service infra/v1 has no ready endpoint for port 80; its share of requests gets 503"
   - "Warning HTTPRoute infra/all PathConflict: A match in spec.rules[2] duplicates one of spec.rules[0], which takes precedence"

@@ -132,4 +132,3 @@ statuses:
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute infra/shop NoEndpoints: Service infra/v1 has no ready endpoint for port 80; its share of requests gets 503"

@@ -83,5 +83,4 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The policy is accepted"
-events:
-  - "Warning Ingress shop/site NoEndpoints: Service shop/app has no ready endpoint for port 443; its share of requests gets 503"
+events: []

@@ -459,8 +459,4 @@ events:
   - 'Warning Ingress shop/closed InvalidAnnotation: metadata.annotations["nginx.ingress.kubernetes.io/modsecurity-snippet"] cannot be applied: line 1: a file cannot be included: put its rules into the snippet, or into wafs in the configuration file. Requests get 503 until this is fixed'
   - 'Warning Ingress shop/closed InvalidAnnotation: metadata.annotations["nginx.ingress.kubernetes.io/no-such-thing"] is not an annotation that the gateway knows: check its spelling, or remove it'
   - 'Warning Ingress shop/closed InvalidAnnotation: metadata.annotations["nginx.ingress.kubernetes.io/whitelist-source-range"] "10.0.0.0/33" is not an IP address or CIDR. Requests get 503 until this is fixed'
-  - "Warning Ingress shop/closed NoEndpoints: Service shop/web has no ready endpoint for port 80; its share of requests gets 503"
-  - "Warning Ingress shop/not-of-nginx NoEndpoints: Service shop/web has no ready endpoint for port 80; its share of requests gets 503"
   - 'Warning Ingress shop/not-of-nginx UnsupportedAnnotation: metadata.annotations["nginx.ingress.kubernetes.io/whitelist-source-range"] is ignored because the class is not one of ingress-nginx: set kubernetes.ingress.nginx_annotations: true to apply it. Requests get 503 until this is fixed'
-  - "Warning Ingress shop/rewritten NoEndpoints: Service shop/web has no ready endpoint for port 80; its share of requests gets 503"
-  - "Warning Ingress shop/web NoEndpoints: Service shop/web has no ready endpoint for port 80; its share of requests gets 503"

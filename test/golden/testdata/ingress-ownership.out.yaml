@@ -140,7 +140,5 @@ statuses:
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
   - "Warning HTTPRoute a/web HostnameConflict: Hostname old.a.test belongs to an Ingress in namespace a"
-  - "Warning HTTPRoute a/web NoEndpoints: Service a/web has no ready endpoint for port 80; its share of requests gets 503"
-  - "Warning Ingress a/same-team NoEndpoints: Service a/web has no ready endpoint for port 80; its share of requests gets 503"
   - "Warning Ingress b/other-team HostnameConflict: Hostname x.a.test is under *.a.test, which another namespace owns"
   - "Warning Ingress b/other-team ServiceNotFound: spec.rules[0].http.paths[0].backend: Service b/web does not exist"

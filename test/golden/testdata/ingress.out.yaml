@@ -206,10 +206,7 @@ statuses:
       - "Accepted False HostnameConflict: Hostname shop.test belongs to routes in namespace shop"
       - "ResolvedRefs False BackendNotFound: spec.rules[0].http.paths[0].backend: Service z/web does not exist"
 events:
-  - "Warning Ingress shop/fallback NoEndpoints: Service shop/web has no ready endpoint for port 80; its share of requests gets 503"
   - "Warning Ingress shop/web InvalidCertificate: Listener *.shop.test: tls.certificateRefs: Secret shop/gone does not exist"
-  - "Warning Ingress shop/web NoEndpoints: Service shop/web has no ready endpoint for port 8080; its share of requests gets 503"
-  - "Warning Ingress shop/web NoEndpoints: Service shop/web has no ready endpoint for port 80; its share of requests gets 503"
   - 'Warning Ingress shop/web Rejected: spec.rules[2].http.paths[0].backend: Bucket of group "k8s.example.com" is not a supported backend; use a core Service or an XBackend'
   - "Warning Ingress shop/web ServiceNotFound: spec.rules[1].http.paths[0].backend: Service shop/missing does not exist"
   - "Warning Ingress z/thief HostnameConflict: Hostname shop.test belongs to routes in namespace shop"

@@ -202,4 +202,3 @@ statuses:
           - "NoAudience True NoAudienceOrClaim: spec.authentication.jwt checks neither audiences nor a value of aud, azp or client_id in requiredClaims, so it refuses every token that has an aud claim"
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute infra/shop NoEndpoints: Service infra/web has no ready endpoint for port 80; its share of requests gets 503"

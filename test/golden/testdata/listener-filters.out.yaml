@@ -197,4 +197,3 @@ events:
   - "Warning Gateway infra/edge Rejected: Listener extension: filters.requests[0]: ExtensionRef Firewall is not supported"
   - "Warning Gateway infra/edge Rejected: Listener missing: filters.requests[0].externalAuth.backendRef: Service infra/nobody does not exist"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute infra/shop NoEndpoints: Service infra/shop has no ready endpoint for port 80; its share of requests gets 503"

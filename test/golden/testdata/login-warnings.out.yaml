@@ -304,4 +304,3 @@ statuses:
           - "LoginConflict True ConflictingPolicy: TricksterTrafficPolicy infra/everyone applies to the same rule and has the same logout path but another issuer, so a logout ends only one provider's session; change one logoutPath"
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute infra/shop NoEndpoints: Service infra/web has no ready endpoint for port 80; its share of requests gets 503"

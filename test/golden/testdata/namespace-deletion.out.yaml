@@ -153,6 +153,4 @@ events:
   - "Warning Gateway old/edge HostnameConflict: Listener http: Port 8080 with hostname api.test is already used by listener http of Gateway new/edge"
   - "Warning Gateway old/edge Rejected: The Gateway has no valid listener; see the listener conditions"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning Ingress new/web NoEndpoints: Service new/web has no ready endpoint for port 80; its share of requests gets 503"
   - "Warning Ingress old/web HostnameConflict: Hostname shop.test belongs to routes in namespace new"
-  - "Warning Ingress old/web NoEndpoints: Service old/web has no ready endpoint for port 80; its share of requests gets 503"

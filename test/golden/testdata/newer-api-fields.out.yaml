@@ -459,7 +459,6 @@ statuses:
           - "Accepted True Accepted: The policy is accepted"
 events:
   - "Warning BackendTLSPolicy infra/pinned Invalid: spec.validation.pins is not supported"
-  - "Warning GRPCRoute infra/rpc NoEndpoints: Service infra/v1 has no ready endpoint for port 80; its share of requests gets 503"
   - "Warning GRPCRoute infra/rpc UnsupportedFilter: Dropped Rule 0: matches[0].method.version is not supported"
   - "Warning Gateway infra/edge Rejected: Listener routes: allowedRoutes.signedBy is not supported"
   - "Warning Gateway infra/edge Rejected: Listener tls: tls.smartCard is not supported"
@@ -469,7 +468,6 @@ events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
   - "Warning GatewayClass /lab UnsupportedField: This version does not support spec.colour; the setting is ignored"
   - "Warning HTTPRoute infra/all UnsupportedFilter: Dropped Rule 0: matches[0].cookies is not supported"
-  - "Warning HTTPRoute infra/some NoEndpoints: Service infra/v1 has no ready endpoint for port 80; its share of requests gets 503"
   - "Warning HTTPRoute infra/some Rejected: spec.rules[5].backendRefs[0]: no ReferenceGrant in namespace other permits Service other/lent; spec.rules[6].backendRefs[0]: Service infra/secure port 443: BackendTLSPolicy infra/pinned: spec.validation.pins is not supported"
   - "Warning HTTPRoute infra/some UnsupportedField: This version does not support spec.rules[0].sessionPersistence.idleTimeout; the setting is ignored"
   - "Warning HTTPRoute infra/some UnsupportedFilter: Dropped Rule 1: matches[0].cookies is not supported; Rule 2: matches[0].headers[0].unless is not supported; Rule 3: filters[0].externalAuth.required is not supported; Rule 4: backendRefs[0].filters[0].requestHeaderModifier.rename is not supported"

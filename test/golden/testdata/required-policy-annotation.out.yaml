@@ -266,12 +266,8 @@ statuses:
           - "Effective True Effective: The policy is in effect"
           - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
 events:
-  - "Warning GRPCRoute shop/absent NoEndpoints: Service shop/web has no ready endpoint for port 80; its share of requests gets 503"
   - 'Warning GRPCRoute shop/absent Rejected: metadata.annotations["trickstercache.org/required-policies"]: TricksterTrafficPolicy shop/one does not exist; metadata.annotations["trickstercache.org/required-policies"]: TricksterTrafficPolicy shop/two does not exist'
   - "Normal GatewayClass /edge Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute shop/empty NoEndpoints: Service shop/web has no ready endpoint for port 80; its share of requests gets 503"
   - 'Warning HTTPRoute shop/empty Rejected: metadata.annotations["trickstercache.org/required-policies"]: names no policy: list one, or remove the annotation'
-  - "Warning HTTPRoute shop/misspelled NoEndpoints: Service shop/web has no ready endpoint for port 80; its share of requests gets 503"
   - 'Warning HTTPRoute shop/misspelled Rejected: metadata.annotations["trickstercache.io/required-policy"]: is not an annotation that the gateway knows: rename it to trickstercache.org/required-policies'
-  - "Warning HTTPRoute shop/partly NoEndpoints: Service shop/web has no ready endpoint for port 80; its share of requests gets 503"
   - 'Warning HTTPRoute shop/partly Rejected: metadata.annotations["trickstercache.org/required-policies"]: TricksterTrafficPolicy shop/admin does not apply here; correct its targetRefs or targetSelectors'

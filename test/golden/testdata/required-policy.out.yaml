@@ -333,10 +333,8 @@ statuses:
           - "Effective True Effective: The policy is in effect"
           - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
 events:
-  - "Warning GRPCRoute shop/listeners NoEndpoints: Service shop/web has no ready endpoint for port 80; its share of requests gets 503"
   - "Warning GRPCRoute shop/listeners Rejected: spec.rules[0].filters[0].extensionRef: TricksterTrafficPolicy shop/staff does not apply here; correct its targetRefs or targetSelectors"
   - "Normal GatewayClass /edge Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute shop/rules NoEndpoints: Service shop/web has no ready endpoint for port 80; its share of requests gets 503"
   - "Warning HTTPRoute shop/rules Rejected: spec.rules[1].filters[0].extensionRef: TricksterTrafficPolicy shop/admin does not apply here; correct its targetRefs or targetSelectors; spec.rules[2].filters[0].extensionRef: TricksterTrafficPolicy shop/absent does not exist; spec.rules[3].filters[0].extensionRef: TricksterTrafficPolicy shop/invalid is not accepted; see its status"
   - "Warning HTTPRoute shop/rules UnsupportedFilter: Dropped Rule 4: filters: ExtensionRef TricksterTrafficPolicy needs the group trickstercache.org; Rule 5: backendRefs[0].filters: a TricksterTrafficPolicy belongs in the filters of the rule"
   - "Warning TricksterTrafficPolicy shop/invalid Invalid: ConfigMap shop/absent in spec.ipACL.allowFrom does not exist"

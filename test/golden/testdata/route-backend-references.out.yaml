@@ -290,7 +290,6 @@ statuses:
           - 'ResolvedRefs False InvalidKind: spec.rules[0].backendRefs[0]: Widget of group "example.net" is not a supported backend; use a core Service or an XBackend'
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute infra/bad-backends NoEndpoints: Service infra/v1 has no ready endpoint for port 80; its share of requests gets 503"
   - 'Warning HTTPRoute infra/bad-backends ServiceNotFound: spec.rules[0].backendRefs[1]: Service infra/ghost does not exist; spec.rules[1].backendRefs[0]: Widget of group "example.net" is not a supported backend; use a core Service or an XBackend; spec.rules[2].backendRefs[0]: ServiceImport of group "multicluster.x-k8s.io" is not a supported backend; use a core Service or an XBackend; spec.rules[3].backendRefs[0]: Service infra/v1 has no port 81; spec.rules[4].backendRefs[0]: no ReferenceGrant in namespace web permits Service web/v1; spec.rules[5].backendRefs[0]: no ReferenceGrant in namespace web permits Widget web/ghost; spec.rules[6].backendRefs[0]: Service infra/external is of type ExternalName, which is off by default: set kubernetes.external_names: true'
   - "Warning HTTPRoute infra/grant-only Rejected: spec.rules[0].backendRefs[0]: no ReferenceGrant in namespace web permits Service web/v1"
   - 'Warning HTTPRoute infra/kind-only Rejected: spec.rules[0].backendRefs[0]: Widget of group "example.net" is not a supported backend; use a core Service or an XBackend'

@@ -250,9 +250,5 @@ statuses:
 events:
   - "Warning GRPCRoute infra/wrong-kind Rejected: spec.rules[0].backendRefs[0]: no ReferenceGrant in namespace http-only permits Service http-only/v1"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute infra/mirror NoEndpoints: Service infra/v1 has no ready endpoint for port 80; its share of requests gets 503"
   - "Warning HTTPRoute infra/mirror Rejected: spec.rules[0].filters[0].backendRef: no ReferenceGrant in namespace near permits Service near/v1"
-  - "Warning HTTPRoute infra/nested NoEndpoints: Service http-only/v1 has no ready endpoint for port 80; its share of requests gets 503"
-  - "Warning HTTPRoute infra/nested NoEndpoints: Service infra/v1 has no ready endpoint for port 80; its share of requests gets 503"
-  - "Warning HTTPRoute infra/permitted NoEndpoints: Service http-only/v1 has no ready endpoint for port 80; its share of requests gets 503"
   - "Warning HTTPRoute infra/wrong-name Rejected: spec.rules[0].backendRefs[0]: no ReferenceGrant in namespace http-only permits Service http-only/v2"

@@ -301,7 +301,6 @@ events:
   - "Warning Gateway infra/edge TLSSecret: Listener web: No certificate covers web.test, so clients will reject the connection"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
   - "Warning HTTPRoute infra/http-to-tls Rejected: parentRefs: the protocol and allowedRoutes.kinds of listeners pass allow TLSRoutes, not HTTPRoutes"
-  - "Warning HTTPRoute infra/web NoEndpoints: Service infra/v1 has no ready endpoint for port 443; its share of requests gets 503"
   - 'Warning TLSRoute infra/bad-backend Rejected: spec.rules[0].backendRefs[0]: Widget of group "example.net" is not a supported backend; use a core Service or an XBackend'
   - "Warning TLSRoute infra/newer RouteConflict: The older TLSRoute infra/older receives all connections to a.pass.test on listener pass of Gateway infra/edge; this route receives none"
   - "Warning TLSRoute infra/no-common-hostname Rejected: No hostname in spec.hostnames (x.test) matches a listener of the parent"

@@ -281,7 +281,6 @@ statuses:
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
   - "Normal GatewayClass /traced Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute shop/shop NoEndpoints: Service shop/otel has no ready endpoint for port 4317; its share of requests gets 503"
   - "Warning XTelemetryPolicy shop/b-second Conflicted: The older XTelemetryPolicy shop/a-first targets the same Gateway"
   - "Warning XTelemetryPolicy shop/no-grant Rejected: spec.tracing.provider.backendRef: no ReferenceGrant in namespace other permits Service other/otel"
   - "Warning XTelemetryPolicy shop/switches-off Invalid: GatewayClass traced sets tracing_name; replacing it needs optional_telemetry: true"

@@ -106,4 +106,3 @@ statuses:
           - "BodyLimitCapped True ListenerLimit: spec.requestBody.maxSize allows more than the operator's listeners.8099.max_request_body_size_bytes, which limits requests to 1024 bytes"
 events:
   - "Normal GatewayClass /trickster Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute infra/shop NoEndpoints: Service infra/web has no ready endpoint for port 80; its share of requests gets 503"

@@ -107,6 +107,4 @@ statuses:
           - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute shop/web NoEndpoints: Service shop/canary has no ready endpoint for port 80; its share of requests gets 503"
-  - "Warning HTTPRoute shop/web NoEndpoints: Service shop/web has no ready endpoint for port 80; its share of requests gets 503"
   - "Warning TricksterTrafficPolicy shop/later Invalid: spec.ofALaterVersion is not supported"

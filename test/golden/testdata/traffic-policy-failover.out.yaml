@@ -319,6 +319,3 @@ statuses:
           - "FailoverIncomplete True WaitsForEndpoints: spec.backends.failover is ignored on the rules with backendRef asleep, for which another policy sets waitForEndpoints"
 events:
   - "Normal GatewayClass /edge Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute shop/guarded NoEndpoints: Service shop/main has no ready endpoint for port 80; its share of requests gets 503"
-  - "Warning HTTPRoute shop/misspelled NoEndpoints: Service shop/main has no ready endpoint for port 80; its share of requests gets 503"
-  - "Warning HTTPRoute shop/waiting NoEndpoints: Service shop/asleep has no ready endpoint for port 80; its share of requests gets 503"

@@ -461,8 +461,6 @@ statuses:
 events:
   - "Warning Gateway shop/edge InvalidCertificate: Listener vault: tls.certificateRefs: Secret shop/gone does not exist"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute shop/admin NoEndpoints: Service shop/admin has no ready endpoint for port 80; its share of requests gets 503"
-  - "Warning HTTPRoute shop/shop NoEndpoints: Service shop/shop has no ready endpoint for port 80; its share of requests gets 503"
   - "Warning TricksterTrafficPolicy shop/balancing Invalid: spec.targetRefs[0] names listeners, but spec.backends applies only to a whole Gateway, a route or a Service, except for failover"
   - "Warning TricksterTrafficPolicy shop/service Invalid: spec.targetRefs[0] must not be a Service, because ipACL applies to client requests: target the route instead"
   - 'Warning TricksterTrafficPolicy shop/typo TargetNotFound: Gateway shop/typo in spec.targetRefs has no listener named "stuff"'

@@ -426,10 +426,7 @@ statuses:
           - "Effective True Effective: The policy is in effect"
           - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
 events:
-  - "Warning GRPCRoute shop/api NoEndpoints: Service shop/web has no ready endpoint for port 80; its share of requests gets 503"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute shop/web NoEndpoints: Service shop/pages has no ready endpoint for port 80; its share of requests gets 503"
-  - "Warning HTTPRoute shop/web NoEndpoints: Service shop/web has no ready endpoint for port 80; its share of requests gets 503"
   - "Warning TricksterTrafficPolicy shop/no-list Invalid: ConfigMap shop/missing in spec.ipACL.allowFrom does not exist"
   - "Warning TricksterTrafficPolicy shop/no-list Invalid: HTTPRoute shop/gone in spec.targetRefs does not exist; ConfigMap shop/missing in spec.ipACL.allowFrom does not exist"
   - "Warning TricksterTrafficPolicy shop/nobodys TargetNotFound: HTTPRoute shop/gone in spec.targetRefs does not exist"

@@ -157,5 +157,4 @@ statuses:
           - "ImplicitStepOrder True PhaseNotSet: spec: rules of HTTPRoute shop/web respond with 500: TricksterFilter shop/strip may run before or after ExternalAuth. In the spec of TricksterTrafficPolicy shop/unset, set \"phase: Early\" to have ExternalAuth check the edited request, or \"phase: Late\" to have it check the client's request"
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute shop/web NoEndpoints: Service shop/web has no ready endpoint for port 80; its share of requests gets 503"
   - "Warning HTTPRoute shop/web PhaseNotSet: spec.rules[1]: TricksterFilter shop/strip may run before or after ExternalAuth. In the spec of TricksterTrafficPolicy shop/unset, set \"phase: Early\" to have ExternalAuth check the edited request, or \"phase: Late\" to have it check the client's request"

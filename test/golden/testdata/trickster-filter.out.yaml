@@ -352,8 +352,6 @@ statuses:
 events:
   - "Normal GatewayClass /plain Accepted: The GatewayClass is accepted by this controller"
   - "Normal GatewayClass /scripted Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute shop/plain NoEndpoints: Service shop/web has no ready endpoint for port 80; its share of requests gets 503"
-  - "Warning HTTPRoute shop/web NoEndpoints: Service shop/web has no ready endpoint for port 80; its share of requests gets 503"
   - "Warning HTTPRoute shop/web Rejected: spec.rules[1].filters[0].extensionRef: TricksterFilter shop/syntax is not accepted: spec.source: line 2, column 19: Expression expected; spec.rules[2].filters[0].extensionRef: TricksterFilter shop/foreign does not exist"
   - "Warning HTTPRoute shop/web UnsupportedFilter: Dropped Rule 3: backendRefs[0].filters: a TricksterFilter belongs in the filters of the rule"
   - "Warning TricksterTrafficPolicy shop/broken Invalid: spec.filters[0]: TricksterFilter shop/syntax is not accepted: spec.source: line 2, column 19: Expression expected"

@@ -274,7 +274,6 @@ infrastructure:
     exists: false
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute shop/shop NoEndpoints: XBackend shop/pods has no ready endpoint for port 8080; its share of requests gets 503"
   - "Warning HTTPRoute shop/shop Rejected: spec.rules[3].backendRefs[0]: XBackend shop/in-cluster: spec.externalHostname.hostname: internal.bank.svc is a name within the cluster; use a Service as the backend; spec.rules[4].backendRefs[0]: XBackend shop/no-ca: spec.tls.validation.caCertificateRefs[0]: ClusterTrustBundle gone does not exist; spec.rules[5].backendRefs[0]: XBackend bank/foreign is not in namespace shop"
   - "Warning XBackend shop/in-cluster Invalid: spec.externalHostname.hostname: internal.bank.svc is a name within the cluster; use a Service as the backend"
   - "Warning XBackend shop/no-ca Invalid: spec.tls.validation.caCertificateRefs[0]: ClusterTrustBundle gone does not exist"

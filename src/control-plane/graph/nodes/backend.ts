@@ -25,12 +25,16 @@ import type { XBackendNode } from './backend-node.js';
 const PORT_NAME = 'backend';
 const HTTP2: ReadonlySet<string> = new Set(['HTTP2', 'H2C', 'GRPC']);
 
+/** The Service that lists the pods of an XBackend. Its name contains the UID, so it cannot be relied on in DNS. */
+export function selectionServiceOf({ metadata: { namespace, name, uid = '' } }: Backend): string {
+  return `xbackend-${fingerprint(`${namespace}/${name}/${uid}`).slice(0, 10)}`;
+}
+
 export function resolveRuleBackend(backend: Checked<Backend, PolicyCheck>, scope: Scope): XBackendNode {
   const { metadata, spec } = backend;
   const { namespace, name } = metadata;
   const id = `${namespace}/${name}`;
-  // The name contains the UID, so it cannot be relied on in DNS.
-  const service = `xbackend-${fingerprint(`${id}/${metadata.uid ?? ''}`).slice(0, 10)}`;
+  const service = selectionServiceOf(backend);
   const { problem, certificate, ...tls } = resolveTls(backend, scope);
   const fault =
     (backend.check ?? checkBackend(backend)).fault ??

@@ -37,6 +37,8 @@ export interface RecordOptions {
   readonly term: LeadershipTerm;
   /** An event that a previous leader already recorded is not counted again. */
   readonly unlessRecorded?: boolean;
+  /** Outages have a rate limit of their own, so that a backend that flaps hides no mistake in its route. */
+  readonly isOutage?: boolean;
 }
 
 export interface EventRecorderOptions {
@@ -83,13 +85,20 @@ export class EventRecorder {
     });
   }
 
-  record(event: ObjectEvent, options: RecordOptions): void {
-    const correlated = this.#correlator.admit(event);
+  /** The number of Events that wait for the API server. */
+  get backlog(): number {
+    return this.#queue.backlog;
+  }
+
+  /** Returns false if the Event is dropped at once. */
+  record(event: ObjectEvent, options: RecordOptions): boolean {
+    const correlated = this.#correlator.admit(event, options);
     if (correlated === undefined || this.#queue.backlog >= MAX_WAITING) {
       this.#options.logger.debug({ reason: event.reason, name: event.object.name }, 'event dropped');
-      return;
+      return false;
     }
     this.#queue.add(eventName(correlated), { ...options, event: correlated, attempts: 0 });
+    return true;
   }
 
   idle(): Promise<void> {
@@ -218,17 +227,17 @@ class EventCorrelator {
   }
 
   /** Returns the event to record instead, or undefined if the rate limit is exceeded. */
-  admit(event: ObjectEvent): ObjectEvent | undefined {
-    if (!this.#bucketOf(event.object.uid).tryTake()) return undefined;
+  admit(event: ObjectEvent, { isOutage = false }: RecordOptions): ObjectEvent | undefined {
+    if (!this.#bucketOf(event.object.uid + (isOutage ? ' outages' : '')).tryTake()) return undefined;
     const { messages } = this.#similarTo(event);
     messages.add(event.message);
     if (messages.size <= MAX_SIMILAR) return event;
     return { ...event, message: '(combined from similar events): further problems of this kind' };
   }
 
-  #bucketOf(uid: string): TokenBucket {
-    const bucket = this.#buckets.get(uid) ?? new TokenBucket(PER_OBJECT, this.#clock);
-    this.#buckets.set(uid, bucket);
+  #bucketOf(key: string): TokenBucket {
+    const bucket = this.#buckets.get(key) ?? new TokenBucket(PER_OBJECT, this.#clock);
+    this.#buckets.set(key, bucket);
     return bucket;
   }
 

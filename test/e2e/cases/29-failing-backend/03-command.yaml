@@ -32,3 +32,6 @@ commands:
     retry: true
     timeout: 60
   - run: request "http://any/" --host shop.$CASE.test --at every --status 503
+  - run: k get events --field-selector reason=EndpointsFailing,involvedObject.kind=HTTPRoute,involvedObject.name=shop -o name | grep .
+    retry: true
+    timeout: 60

@@ -62,7 +62,7 @@ describe('a host whose Ingresses have different server snippets', () => {
 
   it('applies the limits on blocks and patterns to each snippet separately, and compiles one server snippet', () => {
     const { events, configuration } = costOf(520).first;
-    expect(events.filter(({ reason }) => reason !== 'NoEndpoints')).to.deep.equal([]);
+    expect(events).to.deep.equal([]);
     expect([...configuration.accessControls].filter(({ type }) => type === 'server-snippet')).to.have.length(
       1,
     );

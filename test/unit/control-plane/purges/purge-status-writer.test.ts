@@ -43,7 +43,7 @@ class Replicas {
         statuses.observer('CachePurge').seen('shop/release', this.api.objects.get(PATH));
         return Promise.resolve(this.names);
       },
-      recorder: { record: (event) => this.events.push(event) },
+      recorder: { record: (event) => this.events.push(event) > 0 },
       clock: this.clock,
       logger: createLogger('silent'),
     });

@@ -5,7 +5,6 @@ import type { EventReason, PlannedEvent } from '../../../../src/control-plane/pl
 import { NOT_LEADING, type Leadership } from '../../../../src/control-plane/kube/election/leadership.js';
 import type { ObjectEvent } from '../../../../src/control-plane/kube/events/event-recorder.js';
 import { EventLog } from '../../../../src/control-plane/status/event-log.js';
-import { DelayedEventSink } from '../../../../src/control-plane/status/delayed-event-sink.js';
 import { KubeEventSink } from '../../../../src/control-plane/status/kube-event-sink.js';
 import { recordingLogger, silentLogger, type LogLine } from '../../../support/kube/objects.js';
 import { ManualClock } from '../../../support/manual-clock.js';
@@ -39,7 +38,9 @@ describe('status/kube-event-sink', () => {
           recorded.push(
             `${term.number} ${object.apiVersion} ${object.name} ${type} ${reason} ${message}${unlessRecorded === true ? ' (unless)' : ''}`,
           );
+          return true;
         },
+        backlog: 0,
       },
       leadership$,
       apiVersionOf: () => 'g/v1',
@@ -128,55 +129,5 @@ describe('status/event-log', () => {
       there,
     );
     expect(log.list()).to.have.length(1000);
-  });
-});
-
-describe('status/patient-event-sink', () => {
-  const setup = () => {
-    const clock = new ManualClock();
-    const published: string[] = [];
-    const sink = new DelayedEventSink(
-      {
-        publish: (events) => {
-          published.push(events.map(({ reason, message }) => `${reason} ${message}`).join());
-        },
-      },
-      clock,
-    );
-    return { clock, published, sink };
-  };
-  const starting = warning('web', 'NoEndpoints');
-
-  it('reports nothing of a Service whose first pod starts in time', async () => {
-    const { clock, published, sink } = setup();
-    sink.publish([], there);
-    sink.publish([starting, warning('missing')], there);
-    await clock.advance(29_000);
-    sink.publish([], there);
-    await clock.advance(60_000);
-    expect(published).to.deep.equal(['', 'InvalidCertificate missing', '']);
-    expect(clock.sleeping).to.equal(0);
-  });
-
-  it('tells by itself what lasts, counted from when it began', async () => {
-    const { clock, published, sink } = setup();
-    sink.publish([], there);
-    sink.publish([starting], there);
-    await clock.advance(20_000);
-    sink.publish([starting, warning('later', 'NoEndpoints')], there);
-    await clock.advance(10_000);
-    expect(published).to.deep.equal(['', '', '', 'NoEndpoints web']);
-    await clock.advance(20_000);
-    expect(published.at(-1)).to.equal('NoEndpoints web,NoEndpoints later');
-    expect(clock.sleeping).to.equal(0);
-  });
-
-  it('tells at once what is there at the start, and nothing after it was stopped', async () => {
-    const { clock, published, sink } = setup();
-    sink.publish([starting], there);
-    sink.publish([starting, warning('new', 'NoEndpoints')], there);
-    sink.stop();
-    await clock.advance(60_000);
-    expect(published).to.deep.equal(['NoEndpoints web', 'NoEndpoints web']);
   });
 });

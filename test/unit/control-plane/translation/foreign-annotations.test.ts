@@ -26,9 +26,7 @@ function serve(
     k8s.dated('Ingress', 'shop/web', spec, { annotations }),
     ...more,
   ]);
-  const events = served.translation.events.filter(
-    ({ object, reason }) => object.kind === 'Ingress' && reason !== 'NoEndpoints',
-  );
+  const events = served.translation.events.filter(({ object }) => object.kind === 'Ingress');
   return {
     server: served.serverOf('http://shop.test/'),
     events: events.map(({ message }) => message).join('\n'),

@@ -133,9 +133,7 @@ describe('hostname grants', () => {
         certificates: 'Secret/shop/tls',
       });
       expect(request(80, 'shop.x.test', '/blog').route).to.equal('HTTPRoute/blog/ingress:web:redirect');
-      expect(
-        events.filter((event) => !event.includes('NoEndpoints') && !event.includes('Accepted')),
-      ).to.deep.equal([]);
+      expect(events.filter((event) => !event.includes('Accepted'))).to.deep.equal([]);
     });
   });
 

@@ -85,6 +85,7 @@ describe('the view of a rule with failover', () => {
       failover:
         'Failed over from Service shop/a:80 to Service shop/s:80. The next request tries Service shop/a:80 again.',
       failoverAtMs: FAILED_AT_MS,
+      replaced: [situation.rule.backends[0]],
     });
     expect(servingBackendsOf(situation).map(({ upstream }) => upstream)).not.to.include(keyOf('a'));
   });

@@ -56,6 +56,12 @@ describe('kube/event-recorder', () => {
 
   const stored = () => [...api.objects.values()];
 
+  it('limits the outages of an object apart from its other Events', () => {
+    const admitted = Array.from({ length: 30 }, () => recorder.record(event(), { term, isOutage: true }));
+    expect(admitted.filter(Boolean)).to.have.length(25);
+    expect(recorder.record(event({ reason: 'Rejected' }), { term })).to.equal(true);
+  });
+
   it('writes what kubectl describe shows', async () => {
     recorder.record(event(), { term });
     await recorder.idle();

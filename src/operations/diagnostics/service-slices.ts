@@ -1,6 +1,8 @@
+/** What the EndpointSlices of a Service say about why it has no ready endpoint. */
 import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
 import { SERVICE_NAME_LABEL } from '../../control-plane/apis/core/endpoint-slice.js';
 import { keyOf } from '../../control-plane/apis/meta.js';
+import { selectionServiceOf } from '../../control-plane/graph/nodes/backend.js';
 import { parseObjectKey } from '../../shared/formats/object-keys.js';
 import { perObject } from '../../shared/util/lazy.js';
 import type { Problem } from '../management/api/overview.js';
@@ -11,6 +13,21 @@ const slicesByService = perObject((slices: ClusterSnapshot['EndpointSlice']) =>
     ({ metadata }) => `${metadata.namespace}/${metadata.labels?.[SERVICE_NAME_LABEL] ?? ''}`,
   ),
 );
+
+/**
+ * Whether the selector of a backend (`Service/shop/cart/80`) finds no pod that stays, as after a scale to zero. A pod that
+ * fails is listed as not ready. One that has no address yet is not listed.
+ */
+export function hasNoPods(backend: string, cluster: ClusterSnapshot): boolean {
+  const { kind, namespace, name } = parseObjectKey(backend);
+  const selecting = kind === 'XBackend' ? cluster.XBackend.get(`${namespace}/${name}`) : undefined;
+  const key = `${namespace}/${selecting ? selectionServiceOf(selecting) : name}`;
+  if (!cluster.Service.get(key)?.spec.selector) return false;
+  const slices = slicesByService(cluster.EndpointSlice).get(key) ?? [];
+  return slices.every(({ endpoints }) =>
+    endpoints.every(({ conditions }) => conditions?.terminating === true),
+  );
+}
 
 /** Explains a backend (`Service/shop/cart/80`) whose Service has endpoints, but none with the name of its port. */
 export function slicePortMismatch(
