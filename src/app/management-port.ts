@@ -52,6 +52,8 @@ import { trafficText } from '../shared/telemetry/traffic-text.js';
 import type { NginxMetrics } from './nginx-metrics/nginx-metrics.js';
 import { writeScrape } from './scrape.js';
 import { PurgeRelay, RELAY_PATH } from './purge-relay.js';
+import type { OutageSink } from '../control-plane/status/sinks.js';
+import { OutageEvents } from '../operations/diagnostics/outage-events.js';
 import { RouteFailovers } from '../operations/diagnostics/route-failovers.js';
 import { RuleFailures } from '../operations/diagnostics/rule-failures.js';
 import { replicaName } from './environment/replica-name.js';
@@ -70,6 +72,7 @@ export interface ProcessState extends Pick<ProbeView, 'readiness'>, Pick<Managem
   readonly loggedHeaders: () => readonly string[];
   readonly nginxConfigMap: () => ConfigMap | undefined;
   readonly purger: CachePurger;
+  readonly outages: OutageSink;
   readonly tokens: TokenReviewer | undefined;
   readonly replicas: Environment['replicas'];
   readonly sessionKeys: () => readonly string[];
@@ -164,9 +167,10 @@ export async function openManagementPort(
       reviewer: options.kubernetesTokens ? state.tokens : undefined,
     }),
   });
+  const outages = new OutageEvents(() => diagnostics.outages(), state.outages, clock);
   const sources = { diagnostics, cache, tail, advisor, statuses: state.statuses, served: state.outcome };
   return {
-    ...withSampling(server, [history, responses, top]),
+    ...withSampling(server, [history, responses, top, outages]),
     responder: new NamespaceResponder({
       ...sources,
       history: tailHistory,
