@@ -13,7 +13,9 @@ import { once } from '../../support/until.js';
 
 describe("a team's history of requests that no route matches", function () {
   this.timeout(60_000);
-  const pages = createServer((_request, response) => response.writeHead(404).end());
+  const pages = createServer(({ url = '' }, response) =>
+    response.writeHead(url.startsWith('/auth') ? 200 : 404).end(),
+  );
   let gateway: TestGateway;
 
   before(() => once(pages.listen(0, '127.0.0.1'), 'listening'));
@@ -60,7 +62,7 @@ describe("a team's history of requests that no route matches", function () {
     k8s.gatewayClass(),
     k8s.addressPool(),
     k8s.manifest('Namespace', 'shop', undefined, { creationTimestamp }),
-    k8s.manifest('TricksterFilter', 'infra/pass', { source: 'export function onRequest() {}' }),
+    k8s.serviceAt('infra/pages', (pages.address() as AddressInfo).port),
     k8s.gateway('infra/gw', [
       { name: 'http', protocol: 'HTTP', port, allowedRoutes: { namespaces: { from: 'All' } }, ...listener },
     ]),
@@ -75,12 +77,12 @@ describe("a team's history of requests that no route matches", function () {
   ];
 
   it("has those of its wildcard, also behind a listener's filters", async () => {
-    const marker = {
-      type: 'ExtensionRef',
-      extensionRef: { group: 'trickstercache.org', kind: 'TricksterFilter', name: 'pass' },
+    const login = {
+      type: 'ExternalAuth',
+      externalAuth: { protocol: 'HTTP', backendRef: { name: 'pages', port: 80 }, http: { path: '/auth' } },
     };
     gateway = await startGateway({
-      objects: ({ http }) => site(http, '2020-01-01T00:00:00Z', { filters: { requests: [marker] } }),
+      objects: ({ http }) => site(http, '2020-01-01T00:00:00Z', { filters: { requests: [login] } }),
     });
     await sendTo('a.shop.test', 'unknown.test');
     expect(await hostsOf('shop')).to.deep.equal(['a.shop.test']);
