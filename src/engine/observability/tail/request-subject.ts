@@ -24,10 +24,8 @@ export class RequestSubject implements TailSubject {
 
   constructor(record: ExchangeRecord, countsAs: number, ownerOf: HostOwner) {
     const { rule } = record;
-    // The default backend of an Ingress class has a rule, but no namespace.
     const ofRule = rule?.namespace === INGRESS_MARK ? undefined : rule?.namespace;
-    const isUnrouted = record.cause === 'no-route' || (record.status === 404 && ofRule === undefined);
-    const owner = isUnrouted
+    const owner = isUnrouted(record)
       ? ownerOf(record.context.listener, hostnameOf(record.originalAuthority))
       : undefined;
     this.#record = record;
@@ -91,6 +89,12 @@ export class RequestSubject implements TailSubject {
       ...resultOf(record),
     };
   }
+}
+
+/** The filters of a listener and the default backend of an Ingress class have rules, but they are no team's routes. */
+function isUnrouted({ cause, status, rule }: ExchangeRecord): boolean {
+  if (cause === 'no-route-after-rewrite') return /^(?:Gateway|ListenerSet)\//.test(rule?.route ?? '');
+  return cause === 'no-route' || (status === 404 && rule?.namespace === INGRESS_MARK);
 }
 
 function backendOf(record: ExchangeRecord): Pick<TailEntry, 'backend' | 'endpoint' | 'backendMs'> {
