@@ -62,6 +62,7 @@ spec:
                     - cache
                     - advise
                     - detections
+                    - diff
                 parameters:
                   description: The query string of the command's route on the management port.
                   maxLength: 16384

@@ -336,6 +336,7 @@ export class GatewayProcess {
       loggedHeaders: () => headersIn(Object.values(this.#options$.value.accessLog.fields ?? {}), 'i'),
       nginxConfigMap: () =>
         this.#outcome?.cluster.ConfigMap.get(this.#options$.value.kubernetes.ingress.nginxConfigMap ?? ''),
+      options: () => this.#options$.value,
       purger: this.#diskCatchUp,
       tokens: this.#environment.tokens,
       replicas: this.#environment.replicas,

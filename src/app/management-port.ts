@@ -29,6 +29,7 @@ import { tailHandler } from '../operations/management/tail-handler.js';
 import { NamespaceResponder } from '../operations/namespace-view/namespace-responder.js';
 import type { ConfigMap } from '../control-plane/apis/core/config-map.js';
 import type { QueryResponder } from '../control-plane/queries/query-responder.js';
+import type { Options } from '../options/schema.js';
 import type { ManagementOptions } from '../options/sections/management.js';
 import type { MetricsOptions } from '../options/sections/metrics.js';
 import { TOKENS } from '../control-plane/tokens.js';
@@ -66,6 +67,7 @@ export interface ProcessState extends Pick<ProbeView, 'readiness'>, Pick<Managem
   /** The request headers that `access_log.fields` names. */
   readonly loggedHeaders: () => readonly string[];
   readonly nginxConfigMap: () => ConfigMap | undefined;
+  readonly options: () => Options;
   readonly purger: CachePurger;
   readonly tokens: TokenReviewer | undefined;
   readonly replicas: Environment['replicas'];
@@ -157,6 +159,7 @@ export async function openManagementPort(
     responder: new NamespaceResponder({
       ...sources,
       denials,
+      options: state.options,
       nginxConfigMap: state.nginxConfigMap,
       now: () => clock.now(),
     }),

@@ -6,8 +6,11 @@ import {
   type ObjectMaps,
 } from '../../control-plane/apis/cluster-snapshot.js';
 import { type Kind, KINDS } from '../../control-plane/apis/kinds.js';
-import type { GraphSettings } from '../../control-plane/graph/settings.js';
-import { createTranslator, type Translator } from '../../control-plane/translation/translate.js';
+import {
+  createTranslator,
+  type TranslationSettings,
+  type Translator,
+} from '../../control-plane/translation/translate.js';
 import type { Translation } from '../../control-plane/translation/translation.js';
 import { readUsableControls } from '../../options/access-controls/configured-controls.js';
 import type { Options } from '../../options/schema.js';
@@ -18,7 +21,10 @@ import { translationSettings } from './translation-settings.js';
 
 const INSTALLED_KINDS: ReadonlySet<Kind> = new Set(KINDS.map(({ kind }) => kind));
 
-type Assumptions = Pick<GraphSettings, 'assumesOwnServices'>;
+/** Settings that replace those of the options. */
+export type Assumptions = Partial<
+  Pick<TranslationSettings, 'assumesOwnServices' | 'names' | 'healthChecks' | 'allowedLocalNetworks'>
+>;
 
 export type SnapshotTranslator = (options: Options, cluster: ClusterSnapshot) => Translation;
 

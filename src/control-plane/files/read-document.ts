@@ -53,13 +53,15 @@ export interface ForeignObject {
 
 /**
  * Reads the objects in the text of a document. Never throws: unusable input is reported as a problem. `keeps` selects
- * the ignored objects that are kept whole, by default those of the implementations that `migrate` converts.
+ * the ignored objects that are kept whole, by default those of the implementations that `migrate` converts. `namespace`
+ * is for the objects that state none.
  */
 export function readDocument(
   text: string,
   keeps = (raw: RawObject): boolean => isConvertedGroup(String(raw['apiVersion'])),
+  namespace?: string,
 ): DocumentReading {
-  const builder = new ReadingBuilder(keeps);
+  const builder = new ReadingBuilder(keeps, namespace);
   const mayRestrict = (): boolean => isUnmarkedUtf16(text) || textMayRestrict(text);
   for (const document of parseDocuments(text)) {
     if (document.errors.length === 0) readDocumentValue(text, document, builder);
@@ -82,7 +84,10 @@ class ReadingBuilder {
   readonly problems: Omit<FileProblem, 'file'>[] = [];
   unclear = false;
 
-  constructor(readonly keeps: (raw: RawObject) => boolean) {}
+  constructor(
+    readonly keeps: (raw: RawObject) => boolean,
+    readonly namespace: string | undefined,
+  ) {}
 
   finished(): DocumentReading {
     const { objects, faulty, foreign, problems, unclear } = this;
@@ -169,7 +174,14 @@ function readValue(
       readValue(item, join(prefix, itemPath('items', index)), lineInDocument, builder);
     return;
   }
-  readObject(value, lineOf, builder);
+  readObject(inNamespace(value, builder.namespace), lineOf, builder);
+}
+
+/** A kind without namespaces loses it again in `completed`. */
+function inNamespace(raw: RawObject, namespace: string | undefined): RawObject {
+  const { metadata } = raw;
+  if (namespace === undefined || !isRecord(metadata)) return raw;
+  return { ...raw, metadata: { ...metadata, namespace: metadata['namespace'] ?? namespace } };
 }
 
 /** Returns the items of a List, or of a typed list from the API (`HTTPRouteList`), whose items omit their kind. */

@@ -14,6 +14,7 @@ import { explainHandler } from '../management/management-handlers.js';
 import type { Handler } from '../management/management-server.js';
 import { parseTailFilter } from '../management/parse-tail-filter.js';
 import type { TailSource } from '../management/tail-handler.js';
+import { parseFactsRequest } from './gateway-facts.js';
 import { NamespaceView, type OperatorView } from './namespace-view.js';
 import { TailSample } from './tail-sample.js';
 
@@ -91,6 +92,8 @@ export class NamespaceResponder implements QueryResponder {
         );
       case 'detections':
         return report(view.detections());
+      case 'diff':
+        return report(view.gatewayFacts(parseFactsRequest(url.searchParams)));
       case 'tail':
         return this.#tail(request);
       case 'advise':

@@ -5,6 +5,7 @@
 import type { ConfigMap } from '../../control-plane/apis/core/config-map.js';
 import { isImplied } from '../../control-plane/apis/ingress/implied-names.js';
 import type { HeldStatus } from '../../control-plane/status/status-store.js';
+import type { Options } from '../../options/schema.js';
 import { CAUSES } from '../../shared/causes/causes.js';
 import { notGranted } from '../../shared/causes/problem-message.js';
 import { parseObjectKey } from '../../shared/formats/object-keys.js';
@@ -27,7 +28,9 @@ import type { CacheView } from '../management/cache-handler.js';
 import type { ExplainedRequest } from '../management/explained-request.js';
 import { ForeignNames } from './foreign-names.js';
 import { gapProblems } from './gap-problems.js';
+import type { FactsRequest, GatewayFacts } from './gateway-facts.js';
 import { servedIn } from './served-in.js';
+import { sharedFacts } from './shared-facts.js';
 
 const CPU_LIMIT = CAUSES['cpu-limit'];
 
@@ -36,6 +39,7 @@ export interface OperatorView {
   readonly diagnostics: Pick<Diagnostics, 'about' | 'explain' | 'problems'>;
   readonly statuses: () => readonly HeldStatus[];
   readonly cache: CacheView;
+  readonly options: () => Options;
   readonly denials: Pick<DenialHistory, 'onOwnRoutes'>;
   /** Its settings become part of the access controls of every Ingress. */
   readonly nginxConfigMap: () => ConfigMap | undefined;
@@ -44,6 +48,7 @@ export interface OperatorView {
 export class NamespaceView {
   readonly #namespace: string;
   readonly #all: OperatorView;
+  readonly #served: Served;
   readonly #own: Served;
   readonly #names: ForeignNames;
   readonly #gaps: readonly Problem[];
@@ -51,6 +56,7 @@ export class NamespaceView {
   constructor(namespace: string, all: OperatorView, served: Served) {
     this.#namespace = namespace;
     this.#all = all;
+    this.#served = served;
     this.#own = servedIn(namespace, served);
     this.#names = new ForeignNames(namespace, served.cluster, this.#own);
     this.#gaps = gapProblems(namespace, served.cluster);
@@ -130,6 +136,12 @@ export class NamespaceView {
         ...{ policy, control, checked, detected, routes, clients, keys },
         ...defined({ sinceMs }),
       }));
+  }
+
+  gatewayFacts(request: FactsRequest): GatewayFacts {
+    const facts = sharedFacts(this.#namespace, request, this.#served, this.#all.options());
+    const gaps = this.#gaps.map(({ subject, cause }) => ({ subject, reason: cause }));
+    return { ...facts, withheld: [...gaps, ...facts.withheld] };
   }
 
   /** For `[[KIND/]NAMESPACE/]NAME`. Undefined for a route of another namespace. */

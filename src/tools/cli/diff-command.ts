@@ -1,9 +1,10 @@
-import { createSnapshotTranslator } from '../../app/translation/translate-files.js';
+import { type Assumptions, createSnapshotTranslator } from '../../app/translation/translate-files.js';
 import { type ClusterSnapshot, EMPTY_CLUSTER } from '../../control-plane/apis/cluster-snapshot.js';
 import { formatProblem } from '../../control-plane/files/file-problem.js';
 import { readDocument } from '../../control-plane/files/read-document.js';
 import { readFiles, STANDARD_INPUT } from '../../control-plane/files/read-files.js';
 import { NEWEST } from '../../control-plane/files/tracked-object.js';
+import type { Translation } from '../../control-plane/translation/translation.js';
 import { loadOptions } from '../../options/parse-options.js';
 import type { Options } from '../../options/schema.js';
 import { OperatorError, usageError } from '../../shared/util/errors.js';
@@ -29,7 +30,9 @@ export interface DiffOptions {
   readonly standalone?: boolean;
   readonly config?: string;
   /** What the caller knows to be missing from the inputs. */
-  readonly notes?: readonly Inconclusive[];
+  readonly notes?: (translations: readonly [Translation, Translation]) => readonly Inconclusive[];
+  /** For `diff -n`, which has its settings from the gateway instead of a configuration file. */
+  readonly assumptions?: Assumptions;
   /** What the path `-` stands for. */
   readonly standardInput?: Buffer;
 }
@@ -71,8 +74,9 @@ export function diffClusters(
   options: DiffOptions,
 ): Report {
   // The configuration file may allow filters. Assuming that it does not would hide every change to their rules.
-  const classDefaults = { ...settings.classDefaults, ...(options.config === undefined && { filters: true }) };
-  const translateSnapshot = createSnapshotTranslator({ assumesOwnServices: true });
+  const isConfigured = [options.config, options.assumptions].some((source) => source !== undefined);
+  const classDefaults = { ...settings.classDefaults, ...(!isConfigured && { filters: true }) };
+  const translateSnapshot = createSnapshotTranslator({ ...options.assumptions, assumesOwnServices: true });
   const translate = (cluster: ClusterSnapshot) => {
     reportProgress('translating');
     const given = { cluster, options: { ...settings, classDefaults } };
@@ -95,7 +99,11 @@ export function diffClusters(
   ];
   // A directory for `run --source` has all that its gateway knows.
   const ofGrants = options.standalone === true ? [] : [...new Set(unknown)].map(unknownGrantsNote);
-  const notes = [...(options.notes ?? []), ...ofGrants, ...(isNothingServed ? [NOTHING_SERVED] : [])];
+  const notes = [
+    ...(options.notes?.([old, changed]) ?? []),
+    ...ofGrants,
+    ...(isNothingServed ? [NOTHING_SERVED] : []),
+  ];
   const reported = { ...diff, inconclusive: [...notes, ...diff.inconclusive] };
   return {
     text: printDiff(reported, options.output ?? 'text'),

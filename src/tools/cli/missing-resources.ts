@@ -27,10 +27,15 @@ interface Input {
  * they name, and their classes. Only what is not there is made.
  */
 export function addMissingResources(cluster: ClusterSnapshot, options: Options): Input {
+  return assumeServed(addMissingServices(cluster), options);
+}
+
+/** Invents the missing Services of routes and Ingresses. */
+export function addMissingServices(cluster: ClusterSnapshot): ClusterSnapshot {
   const services = new Map(cluster.Service);
   for (const [key, ports] of wantedServices(cluster))
     if (!services.has(key)) add(services, key, inventService(key, ports));
-  return assumeServed({ ...cluster, Service: services }, options);
+  return { ...cluster, Service: services };
 }
 
 /**
@@ -113,7 +118,7 @@ function wantedGateways(cluster: ClusterSnapshot): ReadonlyMap<string, Map<strin
   return gateways;
 }
 
-function routesOf(cluster: ClusterSnapshot) {
+export function routesOf(cluster: ClusterSnapshot) {
   return ROUTE_KINDS.flatMap((kind) => [...cluster[kind].values()]);
 }
 

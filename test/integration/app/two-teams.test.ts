@@ -11,6 +11,7 @@ import type { Detection } from '../../../src/operations/management/api/detection
 import type { TailBatch } from '../../../src/operations/management/api/tail.js';
 import { freePort } from '../../support/free-port.js';
 import * as k8s from '../../support/manifests.js';
+import { diffAsTeam } from '../../support/namespace-diff.js';
 import { Dice } from '../../support/seeded-random.js';
 import { sendRequest } from '../../support/send-request.js';
 import { startGateway, type TestGateway } from '../../support/start-gateway.js';
@@ -182,15 +183,16 @@ describe('two teams on one Gateway and one hostname', function () {
     const [alpha, omega] = [teamOf('alpha'), teamOf('omega')];
     const owner = [{ name: 'platform', namespace: 'infra' }, alpha, omega][seed % 3]!;
     const parent = { namespace: owner.namespace, name: 'edge' };
-    await gateway.edit([
+    const live = [
       k8s.gatewayClass(),
       k8s.addressPool(),
       ...gatewayOf(owner, gateway.ports.http, dice),
       ...objectsOf(alpha, omega, parent, dice),
       ...objectsOf(omega, alpha, parent, dice),
       ...more([alpha, omega]),
-    ]);
-    return { alpha, omega, dice };
+    ];
+    await gateway.edit(live);
+    return { alpha, omega, dice, live };
   }
 
   async function send(team: Team, rounds: number): Promise<void> {
@@ -252,7 +254,7 @@ describe('two teams on one Gateway and one hostname', function () {
 
   for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++)
     it(`shows neither team a name, path, address or count of the other (seed ${seed})`, async () => {
-      const { alpha, omega, dice } = await serve(seed);
+      const { alpha, omega, dice, live } = await serve(seed);
       const sides = [];
       for (const [team, other] of [
         [alpha, omega],
@@ -280,6 +282,14 @@ describe('two teams on one Gateway and one hostname', function () {
         expect(reports[0]).to.contain(`${team.name}-web`);
         expect(reports.join()).to.contain(`"address": "127.0.0.1:${team.ports[0]}"`);
         expectNothingOf(other, [...reports, ...tail()]);
+        const files = [k8s.service(`${team.name}-web`, [{ port: 81 }])];
+        const { response, findings, inconclusive } = await diffAsTeam(gateway, team.namespace, {
+          live,
+          files,
+        });
+        expect(findings.map(({ kind }) => kind)).to.include('unreachable');
+        expect(inconclusive.map(({ subject }) => subject).join()).to.contain(HOST);
+        expectNothingOf(other, [response, JSON.stringify([findings, inconclusive])]);
         const { total, routes, misses, tiers } = JSON.parse(reports[1]!) as CacheReport;
         // `saved` counts all namespaces.
         expect(reports[1]).not.to.contain('"saved"');
@@ -437,6 +447,12 @@ describe('two teams on one Gateway and one hostname', function () {
         ]);
         const responses = [await ask(team, 'status'), await ask(team, 'cache')];
         responses.push(await ask(team, 'detections'));
+        for (const guess of [
+          'Gateway/infra/edge',
+          'ListenerSet/omega/omega-set',
+          'ListenerSet/sigma/sigma-set',
+        ])
+          responses.push(await ask(team, 'diff', { parent: guess }));
         for (const path of ['/', '/staff', '/STAFF', `/moved?${guesses}`])
           for (const client of ['198.51.100.63', '198.51.100.64', '203.0.113.9'])
             responses.push(await ask(team, 'explain', { url: urlOf(path), client }));

@@ -8,7 +8,7 @@ export const MAX_QUERY_SECONDS = 3600;
 export const TricksterQuerySchema = namespaced('TricksterQuery', 'trickstercache.org/v1alpha1', {
   spec: Type.Object(
     {
-      command: oneOf(['status', 'explain', 'tail', 'cache', 'advise', 'detections'], {
+      command: oneOf(['status', 'explain', 'tail', 'cache', 'advise', 'detections', 'diff'], {
         description: 'The command of kubectl trickster.',
       }),
       parameters: Type.Optional(

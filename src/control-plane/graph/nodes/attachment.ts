@@ -1,3 +1,4 @@
+import type { KubernetesObject } from '../../apis/meta.js';
 import { prefixed } from '../../../shared/causes/problem-message.js';
 import { appendTo, toExactLength } from '../../../shared/util/collections/collections.js';
 import { perObject } from '../../../shared/util/lazy.js';
@@ -140,7 +141,9 @@ function attach(
   const allows = (listener: ListenerNode): boolean =>
     listener.supportedKinds.includes(route.kind) &&
     (route.isImplied === true ||
-      allowsNamespace(listener.namespaces, listener.owner.namespace, route.namespace, scope));
+      allowsNamespace(listener.namespaces, listener.owner.namespace, route.namespace, (name) =>
+        scope.lookup.find('namespaces', name),
+      ));
   const attached = listenersFor(route.hostnames, selected).flatMap((listener) => {
     const hostnames = allows(listener) ? commonHostnames(listener.hostname, route.hostnames) : [];
     const wildcard = broaderHostname(listener.hostname, route.hostnames);
@@ -227,9 +230,9 @@ export function allowsNamespace(
   { from, selector }: ListenerNode['namespaces'],
   parentNamespace: string,
   namespace: string,
-  { lookup }: Scope,
+  findNamespace: (name: string) => Pick<KubernetesObject, 'metadata'> | undefined,
 ): boolean {
   if (from !== 'Selector') return from === 'All' || (from === 'Same' && namespace === parentNamespace);
-  const labels = lookup.find('namespaces', namespace)?.metadata.labels;
+  const labels = findNamespace(namespace)?.metadata.labels;
   return selector !== undefined && labels !== undefined && selects(selector, labels);
 }

@@ -47,7 +47,7 @@ export function toListenerSetNode(
       parent.node.allowedListeners,
       parent.gateway.metadata.namespace,
       metadata.namespace,
-      scope,
+      (name) => scope.lookup.find('namespaces', name),
     ),
     listeners: toListenerNodes(listenerSet.check ?? checkListeners(listenerSet), owner, inner).map(
       (listener) => asListenerOfIngresses(listener, listenerSet),

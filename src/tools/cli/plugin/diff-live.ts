@@ -18,5 +18,5 @@ export async function diffLive(
     subject: kind,
     reason: 'you may not list this kind in all namespaces, so the comparison lacks its objects',
   }));
-  return diffClusters([cluster, overlay(cluster, applied)], settings, { ...flags, notes });
+  return diffClusters([cluster, overlay(cluster, applied)], settings, { ...flags, notes: () => notes });
 }

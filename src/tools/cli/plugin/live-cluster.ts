@@ -39,18 +39,21 @@ const SECRET_SELECTOR = '--field-selector=type!=helm.sh/release.v1';
 const CONFIG_KEY = 'trickster-gateway.yaml';
 const PARALLEL_LISTS = 4;
 
-/** Lists the objects of all namespaces with the user's own permissions. */
-export async function readLiveCluster(kubectl: Pick<Kubectl, 'json'>): Promise<LiveCluster> {
+/** Lists the objects of one namespace, or else of the whole cluster, with the user's own permissions. */
+export async function readLiveCluster(
+  kubectl: Pick<Kubectl, 'json'>,
+  namespace?: string,
+): Promise<LiveCluster> {
   const items = new Map<string, readonly unknown[] | 'forbidden' | 'missing'>();
   const resources = new Map<string, string>([
-    ...KINDS.filter(({ kind }) => !SKIPPED.has(kind)).map(
-      ({ kind, plural, group }) => [kind, group === '' ? plural : `${plural}.${group}`] as const,
-    ),
+    ...KINDS.filter(
+      ({ kind, namespaced }) => !SKIPPED.has(kind) && (namespaced || namespace === undefined),
+    ).map(({ kind, plural, group }) => [kind, group === '' ? plural : `${plural}.${group}`] as const),
     ...FOREIGN_POLICY_RESOURCES.map((resource) => [resource, resource] as const),
   ]);
   const queue = resources.entries();
   const work = async (): Promise<void> => {
-    for (const [name, resource] of queue) items.set(name, await list(kubectl, resource));
+    for (const [name, resource] of queue) items.set(name, await list(kubectl, resource, namespace));
   };
   await Promise.all(Array.from({ length: PARALLEL_LISTS }, work));
   const itemsOf = (name: string): readonly unknown[] => {
@@ -102,13 +105,14 @@ export async function readLiveKinds(
 async function list(
   kubectl: Pick<Kubectl, 'json'>,
   resource: string,
+  namespace?: string,
 ): Promise<readonly unknown[] | 'forbidden' | 'missing'> {
   try {
     return listAt(
       await kubectl.json([
         'get',
         resource,
-        '--all-namespaces',
+        namespace === undefined ? '--all-namespaces' : `--namespace=${namespace}`,
         '--show-managed-fields',
         ...(resource === 'secrets' ? [SECRET_SELECTOR] : []),
       ]),

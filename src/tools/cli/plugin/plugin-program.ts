@@ -16,6 +16,7 @@ import { withDiffFlags } from '../diff-flags.js';
 import { addQueryCommands, purgeDefinition } from '../operator-commands.js';
 import { describePurges, purgeAt, type PurgeFlags, purgeRequestOf } from '../purge-command.js';
 import { type ManagementAccess, ManagementRefusal, readToken } from '../query-management.js';
+import type { Report } from '../validate-command.js';
 import { Kubectl, type KubectlFlags } from './kubectl.js';
 import { serveMerged } from './merged-server.js';
 import { NOT_FROM_GATEWAY, serveNamespace } from './namespace-server.js';
@@ -101,13 +102,28 @@ function addDiff(program: Command, exit: (code: number) => void): void {
     .description('report what applying manifests would do to the traffic of the live cluster')
     .argument('<paths...>', 'files or directories; - reads standard input')
     .option('--config <file>', "the gateway's configuration file (default: the one that its pods mount)")
-    .action(async (paths: string[], flags: ClusterFlags & DiffOptions) => {
-      const { diffLive } = await import('./diff-live.js');
+    .addOption(
+      new Option(
+        '-n, --namespace <namespace>',
+        'only the objects of this namespace; needs no rights outside it',
+      ).conflicts('config'),
+    )
+    .action(async (paths: string[], flags: QueryFlags & DiffOptions) => {
       const input = paths.includes('-') && { standardInput: await buffer(process.stdin) };
-      const { text, exitCode } = await diffLive(new Kubectl(flags), paths, { ...flags, ...input });
+      const { text, exitCode } = await diff(paths, { ...flags, ...input });
       process.stdout.write(text);
       exit(exitCode);
     });
+}
+
+async function diff(paths: readonly string[], flags: QueryFlags & DiffOptions): Promise<Report> {
+  const { namespace } = flags;
+  const kubectl = new Kubectl(flags);
+  if (namespace === undefined) return (await import('./diff-live.js')).diffLive(kubectl, paths, flags);
+  const { diffNamespace } = await import('./namespace-diff/diff-namespace.js');
+  return inNamespace(flags, namespace, (queries) =>
+    diffNamespace({ kubectl, queries }, paths, { ...flags, namespace }),
+  );
 }
 
 function asOperator(flags: ClusterFlags, use: Use): Promise<void> {
@@ -123,22 +139,37 @@ async function connectStatus(flags: QueryFlags, use: Use): Promise<void> {
   });
 }
 
-async function withQueries(flags: ClusterFlags, namespace: string, use: Use): Promise<void> {
+/** Deletes the queries that `use` leaves open, also if the process exits. */
+async function inNamespace<T>(
+  flags: ClusterFlags,
+  namespace: string,
+  use: (queries: TricksterQueries) => Promise<T>,
+): Promise<T> {
   if (!/^[a-z\d-]{1,63}$/.test(namespace))
     throw usageError(`--namespace: ${JSON.stringify(namespace)} is not the name of a namespace`);
   const queries = new TricksterQueries(new Kubectl(flags), { namespace, pod: flags.pod });
-  const server = await serveNamespace(queries, (line) => process.stderr.write(`${line}\n`));
   process.once('exit', queries.close);
   try {
-    await use({ mgmt: `http://127.0.0.1:${server.port}` });
-  } catch (error) {
-    const isLocal = error instanceof ManagementRefusal && error.status === NOT_FROM_GATEWAY;
-    throw isLocal ? new OperatorError('ERR_ENVIRONMENT', error.reason) : error;
+    return await use(queries);
   } finally {
     process.off('exit', queries.close);
     queries.close();
-    await server.close();
   }
+}
+
+function withQueries(flags: ClusterFlags, namespace: string, use: Use): Promise<void> {
+  return inNamespace(flags, namespace, async (queries) => {
+    const server = await serveNamespace(queries, (line) => process.stderr.write(`${line}\n`));
+    try {
+      await use({ mgmt: `http://127.0.0.1:${server.port}` });
+    } catch (error) {
+      const isLocal = error instanceof ManagementRefusal && error.status === NOT_FROM_GATEWAY;
+      throw isLocal ? new OperatorError('ERR_ENVIRONMENT', error.reason) : error;
+    } finally {
+      queries.close();
+      await server.close();
+    }
+  });
 }
 
 /** Calls `use` with the URL of a local management port that merges the replicas. */

@@ -13,6 +13,13 @@ spec:
   targetRefs: [{ group: gateway.networking.k8s.io, kind: HTTPRoute, name: storefront }]
   handler: proxycache
 ---
+apiVersion: trickstercache.org/v1alpha1
+kind: TricksterTrafficPolicy
+metadata: { name: limits }
+spec:
+  targetRefs: [{ group: gateway.networking.k8s.io, kind: Gateway, name: edge }]
+  rateLimits: [{ limit: 1, window: 1h, mode: detect }]
+---
 # Another team on the same Gateway.
 apiVersion: v1
 kind: Namespace

@@ -46,6 +46,31 @@ commands:
     timeout: 60
     expect: ['Observed trickster-gateway-\S+ for', 'HTTPRoute e2e-.*/storefront: \d+ request']
     reject: [rival]
+  # The policy targets the Gateway, so it has also checked the other team's requests.
+  - run: . "$REPOSITORY/test/e2e/cases/45-team-queries/users.sh"; as edit "$(guide 6)"
+    expect: ['e2e-.*/limits rateLimits\[0\]', 'It would have refused [1-9]', 'HTTPRoute/e2e-.*/storefront']
+    reject: [rival, others]
+  - run: |
+      . "$REPOSITORY/test/e2e/cases/45-team-queries/users.sh"
+      cd "$STATE"
+      cat > route.yaml <<YAML
+      apiVersion: gateway.networking.k8s.io/v1
+      kind: HTTPRoute
+      metadata: { name: storefront }
+      spec:
+        parentRefs: [{ name: edge }]
+        hostnames: [shop.$CASE.test]
+        rules: [{ backendRefs: [{ name: orign, port: 80 }] }]
+      YAML
+      as edit "$(guide 7)"
+      check=$(printed docs/guides/diff.md 'With rights in one namespace' | sed "s/-n shop/-n $NAMESPACE/; s/cart.yaml/route.yaml/")
+      as edit "$check" || echo "exit $?"
+    timeout: 60
+    expect:
+      - 'UNREACHABLE  http://shop\..*origin:80 → status 500'
+      - 'INCONCLUSIVE  Gateway e2e-.*/edge: it admits other namespaces'
+      - 'exit 1'
+    reject: [rival, 'INCONCLUSIVE  [A-Z]\w+: you may not list', 'not alone']
   # The plugin deletes its queries, also when it is interrupted.
   - run: . "$REPOSITORY/test/e2e/cases/45-team-queries/users.sh"; as edit "timeout 8 $(guide 3)" || true
     expect: [Waiting for requests]

@@ -1,0 +1,115 @@
+import {
+  type ClusterSnapshot,
+  clusterOf,
+  type ObjectMaps,
+  withForeignPolicies,
+} from '../../../../control-plane/apis/cluster-snapshot.js';
+import { KINDS } from '../../../../control-plane/apis/kinds.js';
+import { isInvented } from '../../../../control-plane/files/derive.js';
+import { readDocument } from '../../../../control-plane/files/read-document.js';
+import {
+  factsParameters,
+  type FactsRequest,
+  type GatewayFacts,
+} from '../../../../operations/namespace-view/gateway-facts.js';
+import { OperatorError } from '../../../../shared/util/errors.js';
+import { overlay } from '../../../diff/apply-objects.js';
+import type { Inconclusive } from '../../../diff/finding.js';
+import { diffClusters, type DiffOptions, readObjects } from '../../diff-command.js';
+import type { Report } from '../../validate-command.js';
+import type { Kubectl } from '../kubectl.js';
+import { readLiveCluster } from '../live-cluster.js';
+import type { OpenQuery, TricksterQueries } from '../trickster-queries.js';
+import { factsRequestOf } from './references.js';
+import { standInOptions, standIns } from './stand-ins.js';
+import { uncompared } from './uncompared.js';
+
+interface Access {
+  readonly kubectl: Pick<Kubectl, 'json'>;
+  readonly queries: {
+    open(...spec: Parameters<TricksterQueries['open']>): Promise<Pick<OpenQuery, 'responses' | 'close'>>;
+  };
+}
+
+const QUERY_SECONDS = 60;
+
+/** `kubectl trickster diff -n`: the objects of one namespace, compared with those after `kubectl apply -n` of some files. */
+export async function diffNamespace(
+  { kubectl, queries }: Access,
+  paths: readonly string[],
+  flags: DiffOptions & { readonly namespace: string },
+): Promise<Report> {
+  const { namespace } = flags;
+  const files = readObjects(paths, flags.standardInput, (text, keeps) =>
+    readDocument(text, keeps, namespace),
+  );
+  const applied = objectsIn(namespace, files);
+  const { cluster: live, forbidden } = await readLiveCluster(kubectl, namespace);
+  const sides = [live, overlay(live, applied)] as const;
+  const { facts, areAlike } = await queryFacts(queries, factsRequestOf(sides, namespace));
+  const outside = standIns(facts, namespace, sides);
+  const { options, assumptions } = standInOptions(facts.settings);
+  const notes: readonly Inconclusive[] = [
+    ...objectsOutside(namespace, files).map((subject) => ({
+      subject,
+      reason: `it is not in namespace ${namespace}, so it was not compared`,
+    })),
+    ...forbidden.map((subject) => ({
+      subject,
+      reason: `you may not list this kind in namespace ${namespace}, so the comparison lacks its objects`,
+    })),
+    ...(areAlike ? [] : [DIFFERENT_RESPONSES]),
+  ];
+  const asRead = (side: ClusterSnapshot): ClusterSnapshot =>
+    overlay(outside, facts.readsSecrets ? side : { ...side, Secret: new Map() });
+  return diffClusters([asRead(sides[0]), asRead(sides[1])], options, {
+    ...flags,
+    assumptions,
+    notes: (translations) => [...notes, ...uncompared({ namespace, facts, applied, sides }, translations)],
+  });
+}
+
+const DIFFERENT_RESPONSES: Inconclusive = {
+  subject: 'the gateway',
+  reason:
+    'its replicas or installations responded differently, and the comparison uses only the first; select one with --pod',
+};
+
+async function queryFacts(
+  queries: Access['queries'],
+  request: FactsRequest,
+): Promise<{ readonly facts: GatewayFacts; readonly areAlike: boolean }> {
+  const parameters = factsParameters(request);
+  const query = await queries.open({ command: 'diff', parameters, ttlSeconds: QUERY_SECONDS });
+  query.close();
+  const { responses } = query;
+  const first = responses.find(({ code }) => code === 200);
+  if (!first)
+    throw new OperatorError('ERR_ENVIRONMENT', `The gateway responded: ${responses[0]?.body ?? ''}`);
+  // The gateway wrote the JSON from the same type.
+  const facts = JSON.parse(first.body) as GatewayFacts;
+  return { facts, areAlike: responses.every(({ body }) => body === first.body) };
+}
+
+function objectsIn(namespace: string, files: ClusterSnapshot): ClusterSnapshot {
+  const objects: ObjectMaps = files;
+  return withForeignPolicies(
+    clusterOf((kind) => new Map([...objects[kind]].filter(([key]) => key.startsWith(`${namespace}/`)))),
+    files.foreignPolicies?.filter(({ metadata }) => metadata.namespace === namespace),
+  );
+}
+
+function objectsOutside(namespace: string, files: ClusterSnapshot): readonly string[] {
+  const declared = {
+    ...files,
+    Namespace: new Map([...files.Namespace].filter(([, one]) => !isInvented(one))),
+  };
+  const keys = [
+    ...KINDS.flatMap(({ kind }) => [...declared[kind].keys()].map((key) => ({ kind, key }))),
+    ...(files.foreignPolicies ?? []).map(({ kind, metadata }) => ({
+      kind,
+      key: `${metadata.namespace}/${metadata.name}`,
+    })),
+  ];
+  return keys.filter(({ key }) => !key.startsWith(`${namespace}/`)).map(({ kind, key }) => `${kind} ${key}`);
+}
