@@ -335,6 +335,7 @@ export class GatewayProcess {
       loggedHeaders: () => fieldHeadersOf(this.#options$.value.accessLog),
       nginxConfigMap: () =>
         this.#outcome?.cluster.ConfigMap.get(this.#options$.value.kubernetes.ingress.nginxConfigMap ?? ''),
+      options: () => this.#options$.value,
       purger: this.#diskCatchUp,
       outages: this.#environment.writers.outages,
       tokens: this.#environment.tokens,

@@ -32,6 +32,7 @@ import { tailHandler } from '../operations/management/tail-handler.js';
 import { NamespaceResponder } from '../operations/namespace-view/namespace-responder.js';
 import type { ConfigMap } from '../control-plane/apis/core/config-map.js';
 import type { QueryResponder } from '../control-plane/queries/query-responder.js';
+import type { Options } from '../options/schema.js';
 import type { ManagementOptions } from '../options/sections/management.js';
 import type { MetricsOptions } from '../options/sections/metrics.js';
 import { TOKENS } from '../control-plane/tokens.js';
@@ -71,6 +72,7 @@ export interface ProcessState extends Pick<ProbeView, 'readiness'>, Pick<Managem
   /** The request headers that `access_log.fields` names. */
   readonly loggedHeaders: () => readonly string[];
   readonly nginxConfigMap: () => ConfigMap | undefined;
+  readonly options: () => Options;
   readonly purger: CachePurger;
   readonly outages: OutageSink;
   readonly tokens: TokenReviewer | undefined;
@@ -176,6 +178,7 @@ export async function openManagementPort(
       history: tailHistory,
       top,
       denials,
+      options: state.options,
       nginxConfigMap: state.nginxConfigMap,
       now: () => clock.now(),
     }),

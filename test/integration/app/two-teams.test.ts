@@ -12,6 +12,7 @@ import type { TailBatch } from '../../../src/operations/management/api/tail.js';
 import type { ReplicaTop } from '../../../src/operations/management/api/top.js';
 import { freePort } from '../../support/free-port.js';
 import * as k8s from '../../support/manifests.js';
+import { diffAsTeam } from '../../support/namespace-diff.js';
 import { Dice } from '../../support/seeded-random.js';
 import { sendRequest } from '../../support/send-request.js';
 import { startGateway, type TestGateway } from '../../support/start-gateway.js';
@@ -185,15 +186,16 @@ describe('two teams on one Gateway and one hostname', function () {
     const [alpha, omega] = [teamOf('alpha'), teamOf('omega')];
     const owner = [{ name: 'platform', namespace: 'infra' }, alpha, omega][seed % 3]!;
     const parent = { namespace: owner.namespace, name: 'edge' };
-    await gateway.edit([
+    const live = [
       k8s.gatewayClass(),
       k8s.addressPool(),
       ...gatewayOf(owner, gateway.ports.http, dice),
       ...objectsOf(alpha, omega, parent, dice),
       ...objectsOf(omega, alpha, parent, dice),
       ...more([alpha, omega]),
-    ]);
-    return { alpha, omega, dice };
+    ];
+    await gateway.edit(live);
+    return { alpha, omega, dice, live };
   }
 
   async function send(team: Team, rounds: number): Promise<void> {
@@ -258,7 +260,7 @@ describe('two teams on one Gateway and one hostname', function () {
 
   for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++)
     it(`shows neither team a name, path, address or count of the other (seed ${seed})`, async () => {
-      const { alpha, omega, dice } = await serve(seed);
+      const { alpha, omega, dice, live } = await serve(seed);
       const sides = [];
       for (const [team, other] of [
         [alpha, omega],
@@ -290,6 +292,14 @@ describe('two teams on one Gateway and one hostname', function () {
         const [{ pairs }] = JSON.parse(past[1]) as [ReplicaTop];
         expect(pairs.reduce((sum, { requests }) => sum + requests, 0)).to.equal(rounds * paths);
         expectNothingOf(other, [...reports, ...tail(), ...past]);
+        const files = [k8s.service(`${team.name}-web`, [{ port: 81 }])];
+        const { response, findings, inconclusive } = await diffAsTeam(gateway, team.namespace, {
+          live,
+          files,
+        });
+        expect(findings.map(({ kind }) => kind)).to.include('unreachable');
+        expect(inconclusive.map(({ subject }) => subject).join()).to.contain(HOST);
+        expectNothingOf(other, [response, JSON.stringify([findings, inconclusive])]);
         const { total, routes, misses, tiers } = JSON.parse(reports[1]!) as CacheReport;
         // `saved` counts all namespaces.
         expect(reports[1]).not.to.contain('"saved"');
@@ -447,6 +457,12 @@ describe('two teams on one Gateway and one hostname', function () {
         ]);
         const responses = [await ask(team, 'status'), await ask(team, 'cache')];
         responses.push(await ask(team, 'detections'));
+        for (const guess of [
+          'Gateway/infra/edge',
+          'ListenerSet/omega/omega-set',
+          'ListenerSet/sigma/sigma-set',
+        ])
+          responses.push(await ask(team, 'diff', { parent: guess }));
         for (const path of ['/', '/staff', '/STAFF', `/moved?${guesses}`])
           for (const client of ['198.51.100.63', '198.51.100.64', '203.0.113.9'])
             responses.push(await ask(team, 'explain', { url: urlOf(path), client }));

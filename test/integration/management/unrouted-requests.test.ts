@@ -19,7 +19,9 @@ describe("a team's history of requests that no route matches", function () {
   let gateway: TestGateway;
 
   before(() => once(pages.listen(0, '127.0.0.1'), 'listening'));
-  after(() => pages.close().closeAllConnections());
+  after(() => {
+    pages.close().closeAllConnections();
+  });
   afterEach(() => gateway.stop());
 
   async function historyOf(namespace: string): Promise<string> {

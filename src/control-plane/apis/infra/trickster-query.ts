@@ -8,9 +8,12 @@ export const MAX_QUERY_SECONDS = 3600;
 export const TricksterQuerySchema = namespaced('TricksterQuery', 'trickstercache.org/v1alpha1', {
   spec: Type.Object(
     {
-      command: oneOf(['status', 'explain', 'tail', 'history', 'top', 'cache', 'advise', 'detections'], {
-        description: 'The command of kubectl trickster. history is tail --since.',
-      }),
+      command: oneOf(
+        ['status', 'explain', 'tail', 'history', 'top', 'cache', 'advise', 'detections', 'diff'],
+        {
+          description: 'The command of kubectl trickster. history is tail --since.',
+        },
+      ),
       parameters: Type.Optional(
         Type.String({
           maxLength: 16_384,

@@ -51,13 +51,42 @@ commands:
       . "$REPOSITORY/test/e2e/cases/45-team-queries/users.sh"
       request "http://any/page?status=503" --host shop.$CASE.test --at every --status 503
       as edit "$(printed docs/guides/kubectl-plugin.md 'Find a past error' | sed "s/-n shop/-n $NAMESPACE/; s/ --user ann//")" 2>&1
-    expect: ['Z 503 .* GET shop\..*/page\?status=… .*backend=Service/e2e-', 'The history has the requests that failed']
+    expect:
+      [
+        'Z 503 .* GET shop\..*/page\?status=… .*backend=Service/e2e-',
+        'The history has the requests that failed',
+      ]
     reject: [rival]
   - run: |
       . "$REPOSITORY/test/e2e/cases/45-team-queries/users.sh"
       as edit "$(printed docs/guides/kubectl-plugin.md 'Compare routes and backends' | sed "s/-n shop/-n $NAMESPACE/")"
     expect: ['REQ/S', '% .* HTTPRoute e2e-.*/storefront']
     reject: [rival]
+  # The policy targets the Gateway, so it has also checked the other team's requests.
+  - run: . "$REPOSITORY/test/e2e/cases/45-team-queries/users.sh"; as edit "$(guide 6)"
+    expect: ['e2e-.*/limits rateLimits\[0\]', 'It would have refused [1-9]', 'HTTPRoute/e2e-.*/storefront']
+    reject: [rival, others]
+  - run: |
+      . "$REPOSITORY/test/e2e/cases/45-team-queries/users.sh"
+      cd "$STATE"
+      cat > route.yaml <<YAML
+      apiVersion: gateway.networking.k8s.io/v1
+      kind: HTTPRoute
+      metadata: { name: storefront }
+      spec:
+        parentRefs: [{ name: edge }]
+        hostnames: [shop.$CASE.test]
+        rules: [{ backendRefs: [{ name: orign, port: 80 }] }]
+      YAML
+      as edit "$(guide 7)"
+      check=$(printed docs/guides/diff.md 'With rights in one namespace' | sed "s/-n shop/-n $NAMESPACE/; s/cart.yaml/route.yaml/")
+      as edit "$check" || echo "exit $?"
+    timeout: 60
+    expect:
+      - 'UNREACHABLE  http://shop\..*origin:80 → status 500'
+      - 'INCONCLUSIVE  Gateway e2e-.*/edge: it admits other namespaces'
+      - 'exit 1'
+    reject: [rival, 'INCONCLUSIVE  [A-Z]\w+: you may not list', 'not alone']
   # The plugin deletes its queries, also when it is interrupted.
   - run: . "$REPOSITORY/test/e2e/cases/45-team-queries/users.sh"; as edit "timeout 8 $(guide 3)" || true
     expect: [Waiting for requests]
