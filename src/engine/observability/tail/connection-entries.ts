@@ -7,19 +7,12 @@ import { cutText } from '../../../shared/util/text/cut-text.js';
 import { type ConnectionRecord, statusOfConnection } from '../../pipeline/exchange/connection-record.js';
 import { MAX_TEXT_BYTES, rounded } from './tail-subject.js';
 
-const BAD_GATEWAY = 502;
-
-/** The status of the access log. As with a response that was broken off, a reset by the backend counts as 502. */
-export function countedStatusOfConnection(record: ConnectionRecord): number {
-  return record.termination === 'upstream' ? BAD_GATEWAY : statusOfConnection(record);
-}
-
 /** A connection of a TCP, TLS or UDP route. */
 export function entryOfConnection(record: ConnectionRecord): TailEntry {
   const { protocol, client, namespace, route, backend, endpoint, cause, wouldDeny } = record;
   return {
     ...{ atMs: Date.now(), protocol, client, method: '', host: cutText(record.serverName, MAX_TEXT_BYTES) },
-    ...{ path: '', status: 0, countsAs: countedStatusOfConnection(record) },
+    ...{ path: '', status: 0, countsAs: statusOfConnection(record) },
     durationMs: rounded(record.endedAt - record.startedAt),
     bytes: record.bytesSent,
     receivedBytes: record.bytesReceived,

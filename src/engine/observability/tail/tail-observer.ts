@@ -2,9 +2,9 @@ import { CAUSES, type CauseId } from '../../../shared/causes/causes.js';
 import type { CausePeer } from '../../../shared/causes/report-cause.js';
 import { type HistoryKind, SLOW_REQUEST_MS } from '../../../shared/ir/tail.js';
 import type { MessageBus } from '../../base/threads/message-bus.js';
-import type { ConnectionRecord } from '../../pipeline/exchange/connection-record.js';
+import { type ConnectionRecord, statusOfConnection } from '../../pipeline/exchange/connection-record.js';
 import type { ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
-import { countedStatusOfConnection, entryOfClose, entryOfConnection } from './connection-entries.js';
+import { entryOfClose, entryOfConnection } from './connection-entries.js';
 import { HistoryRecorder } from './history-recorder.js';
 import { type HostOwner, RequestSubject } from './request-subject.js';
 import { RequestTail } from './request-tail.js';
@@ -34,11 +34,10 @@ export class TailObserver {
     this.#add(subject, isKept ? kindOf(status, latencyMs) : undefined);
   }
 
-  /** Connections stay open by design, so none is slow. */
+  /** Connections stay open by design, so none is slow. A reset is no failure, because many peers end a connection so. */
   addConnection(record: ConnectionRecord): void {
     const hasFailed = record.cause !== undefined && !CAUSES[record.cause].isRoutine;
-    const status = countedStatusOfConnection(record);
-    const kind = status >= 400 || hasFailed ? kindOf(status, 0) : undefined;
+    const kind = hasFailed ? kindOf(statusOfConnection(record), 0) : undefined;
     if (this.#live.isActive || (kind && this.history.isActive))
       this.#add(subjectOfKept({ entry: entryOfConnection(record) }), kind);
   }

@@ -41,6 +41,8 @@ export interface ConnectionRecord {
   readonly detail: string;
   /** The controls in detect mode that would have refused the connection, such as `shop/office:ipACL`. */
   readonly wouldDeny: readonly string[] | undefined;
+  /** The access log skips it, because it is part of a flood of refused datagrams. */
+  readonly isUnlogged?: boolean;
 }
 
 /** What the access controls read and write of a new connection or UDP session. */

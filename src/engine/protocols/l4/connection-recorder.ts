@@ -40,6 +40,7 @@ export class ConnectionRecorder implements ConnectionRecord, CheckedConnection {
   cause: CauseId | undefined = undefined;
   detail = '';
   wouldDeny: string[] | undefined = undefined;
+  isUnlogged = false;
   readonly #observer: ConnectionObserver;
 
   constructor(
@@ -74,13 +75,8 @@ export class ConnectionRecorder implements ConnectionRecord, CheckedConnection {
   endWith(cause: CauseId, detail = ''): void {
     if (this.isEnded) return;
     this.cause = cause;
-    this.countOnly(cause, detail);
-    this.end(TERMINATION_BY_CAUSE[cause] ?? 'gateway', detail);
-  }
-
-  /** Reports the cause to the metrics and the process log, but passes no record to the observer. */
-  countOnly(cause: CauseId, detail?: string): void {
     reportCause(cause, { listener: this.listener, remoteAddress: this.client, isRelayed: true }, detail);
+    this.end(TERMINATION_BY_CAUSE[cause] ?? 'gateway', detail);
   }
 
   end(termination: Termination, detail = ''): void {

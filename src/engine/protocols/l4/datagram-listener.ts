@@ -25,8 +25,8 @@ import type { RelayServices } from './relay-services.js';
 import type { StreamDestination } from './stream-destination.js';
 import { DatagramSession } from './datagram-session.js';
 
-/** A refused client has no session, so each of its datagrams would get a record. This limits them for each socket. */
-const REFUSAL_RECORDS_PER_SECOND = 10;
+/** A refused client has no session, so each of its datagrams would get a line in the access log. */
+const LOGGED_REFUSALS_PER_SECOND = 10;
 
 /** The current configuration of a listener. */
 export interface DatagramRuntime {
@@ -183,8 +183,8 @@ export class DatagramListener implements DatagramHandler {
       this.#refusalsSince = now;
       this.#refusals = 0;
     }
-    if (this.#refusals++ < REFUSAL_RECORDS_PER_SECOND) recorder.endWith(cause, detail);
-    else recorder.countOnly(cause, detail);
+    recorder.isUnlogged = ++this.#refusals > LOGGED_REFUSALS_PER_SECOND;
+    recorder.endWith(cause, detail);
   }
 
   /** Returns false if all sessions are busy. */

@@ -142,7 +142,7 @@ export class TrafficObserver implements ExchangeObserver, ConnectionObserver {
 
   /** `onCause` has already counted the cause. */
   onConnectionEnd(record: ConnectionRecord): void {
-    this.#accessLog?.writeConnection(record);
+    if (record.isUnlogged !== true) this.#accessLog?.writeConnection(record);
     this.#tail.addConnection(record);
   }
 

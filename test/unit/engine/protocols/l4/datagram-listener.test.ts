@@ -157,7 +157,7 @@ describe('DatagramListener', () => {
   });
 
   for (const cause of ['udp-no-endpoint', 'udp-endpoint-unreachable'] as const)
-    it(`records ten datagrams a second with ${cause}, and reports the cause of all`, async () => {
+    it(`logs ten datagrams a second with ${cause}, and records all`, async () => {
       const ports = cause === 'udp-no-endpoint' ? [] : [await freePort()];
       services.upstreams.apply([streamUpstream(KEY, ports)], new Map());
       const one = await client();
@@ -167,10 +167,12 @@ describe('DatagramListener', () => {
           one.send('?', port);
           await until(() => causes.length > length, 1);
         }
-        expect(services.records.map((record) => record.cause)).to.deep.equal(Array(recorded).fill(cause));
+        const logged = services.records.filter(({ isUnlogged }) => !isUnlogged);
+        expect(logged.map((record) => record.cause)).to.deep.equal(Array(recorded).fill(cause));
         services.pass(1_000);
       }
       expect(causes).to.deep.equal(Array(30).fill(cause));
+      expect(services.records).to.have.length(30);
     });
 
   it('rejects with the code of the system when the port is taken', async () => {
