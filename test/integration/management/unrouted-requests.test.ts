@@ -73,12 +73,12 @@ describe("a team's history of requests that no route matches", function () {
       { namespace: 'infra', name: 'gw' },
       [{ matches: [{ path: { value: '/web' } }] }],
       {
-        hostnames: ['*.shop.test'],
+        hostnames: ['a.shop.test', 'b.shop.test', '*.shop.test'],
       },
     ),
   ];
 
-  it("has those of its wildcard, also behind a listener's filters", async () => {
+  it("has those of its hostname behind a listener's filters, and none of its wildcard", async () => {
     const login = {
       type: 'ExternalAuth',
       externalAuth: { protocol: 'HTTP', backendRef: { name: 'pages', port: 80 }, http: { path: '/auth' } },
@@ -86,17 +86,17 @@ describe("a team's history of requests that no route matches", function () {
     gateway = await startGateway({
       objects: ({ http }) => site(http, '2020-01-01T00:00:00Z', { filters: { requests: [login] } }),
     });
-    await sendTo('a.shop.test', 'unknown.test');
+    await sendTo('a.shop.test', 'other.shop.test', 'unknown.test');
     expect(await hostsOf('shop')).to.deep.equal(['a.shop.test']);
     expect(await historyOf('shop')).not.to.contain('infra');
   });
 
   it('has none of an earlier namespace with the same name', async () => {
     gateway = await startGateway({ objects: ({ http }) => site(http, '2020-01-01T00:00:00Z') });
-    await sendTo('old.shop.test');
-    expect(await hostsOf('shop')).to.deep.equal(['old.shop.test']);
+    await sendTo('a.shop.test');
+    expect(await hostsOf('shop')).to.deep.equal(['a.shop.test']);
     await gateway.edit(site(gateway.ports.http, new Date().toISOString()));
-    await sendTo('new.shop.test');
-    expect(await hostsOf('shop')).to.deep.equal(['new.shop.test']);
+    await sendTo('b.shop.test');
+    expect(await hostsOf('shop')).to.deep.equal(['b.shop.test']);
   });
 });

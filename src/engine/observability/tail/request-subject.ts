@@ -18,7 +18,7 @@ export class RequestSubject implements TailSubject {
   readonly countsAs: number;
   readonly namespace: string | undefined;
   readonly #record: ExchangeRecord;
-  /** Undefined if the request is of another namespace than the rule, such as that of a listener's filters. */
+  /** Undefined if the request belongs to the host's namespace, and the rule to another, such as the Gateway's. */
   readonly #rule: ExchangeRecord['rule'];
   #entry: TailEntry | undefined;
 

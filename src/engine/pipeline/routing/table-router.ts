@@ -84,10 +84,13 @@ export class TableRouter implements Router {
   }
 }
 
-/** Only the routes that name the host most specifically count. Nobody has a host that grants divide, or all hosts. */
+/**
+ * The namespaces of the routes that name the host exactly. A wildcard may cover a host that another namespace serves on
+ * another port, and path grants may belong to namespaces without a route, so such hosts have none.
+ */
 const namespacesOf = perObject(
   ({ hostname, routes, precedence, grantedPaths }: VirtualHost): readonly string[] =>
-    hostname === '' || grantedPaths
+    hostname === '' || hostname.startsWith('*') || grantedPaths
       ? []
       : [...new Set((precedence?.[0] ?? routes).map((key) => parseObjectKey(key).namespace))],
 );
