@@ -33,6 +33,9 @@ export const MEMORY_COSTS = {
  */
 const RELOAD_SHARE = 1.2;
 
+/** Evicted requests stay in the heap until the next full garbage collection. */
+const HISTORY_FACTOR = 2;
+
 /** The resident MiB of an inspector process at its measured peak, and what an upload of the default `maxUploadSize` adds to one. */
 export const FIREWALL_COSTS = { inspector: 52, upload: 150 } as const;
 
@@ -155,7 +158,7 @@ export function estimateMemory({
   const idle = Math.ceil(costOf('base') + configuration);
   const reload = Math.ceil(configuration * RELOAD_SHARE);
   const cacheBytes = size.usedCaches.reduce((sum, name) => sum + (caches[name]?.maxSizeBytes ?? 0), 0);
-  const traffic = costOf('traffic') + Math.ceil(historyBytes / MIB);
+  const traffic = costOf('traffic') + Math.ceil((HISTORY_FACTOR * historyBytes) / MIB);
   const cache = Math.ceil(cacheBytes / MIB);
   const firewall = firewallCost(size, inspectors.count);
   return { idle, reload, traffic, cache, firewall, total: idle + reload + traffic + cache + firewall };

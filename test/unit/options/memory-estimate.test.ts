@@ -35,7 +35,7 @@ describe('the sizing rule of the manual', () => {
 
   it('lists the same costs as the memory estimate', () => {
     const costs = rows
-      .filter(([once]) => once !== 'Itssize')
+      .filter(([once]) => once?.endsWith('size') !== true)
       .slice(0, -2)
       .map((cells) => cells.slice(0, 2).map((cell) => (parseSize(cell) ?? 0) / 1024));
     expect(costs).to.deep.equal(Object.values(MEMORY_COSTS).map(({ process, worker }) => [process, worker]));
