@@ -12,6 +12,7 @@ const TESTS: Readonly<Record<string, (entry: TailEntry, text: string) => boolean
     (tailStatuses(text) ?? []).some(([first, last]) => countsAs >= first && countsAs <= last),
   path: ({ path }, text) => readablePath(path).startsWith(readablePath(text)),
   client: ({ client }, text) => isInNetwork(client, text),
+  user: ({ user }, text) => user === text,
   id: ({ requestId }, text) => requestId === text,
   'slower-than': ({ durationMs }, text) => durationMs > (parseDuration(text) ?? Infinity),
 };

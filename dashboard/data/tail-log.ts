@@ -79,10 +79,7 @@ export class TailLog {
 
   #note(ofHistory: readonly string[]): void {
     const time = timeText(this.#connectedAtMs);
-    this.notes = [
-      `Requests from before ${time} are not kept, except those in the history and the latest that this page has received.`,
-      ...ofHistory,
-    ];
+    this.notes = [`Fast, successful requests from before ${time} are not kept.`, ...ofHistory];
   }
 
   #request(line: Extract<TailLine, TailEntry>): TailRequest {

@@ -16,6 +16,7 @@ const CLOCK = new Intl.DateTimeFormat('en-GB', {
   second: '2-digit',
   fractionalSecondDigits: 3,
 });
+const DAY = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short' });
 const MAX_SHOWN = 200;
 const FILTERS = [
   ['host', 'Host', 'shop.example.com'],
@@ -23,6 +24,7 @@ const FILTERS = [
   ['status', 'Status', '4xx,5xx'],
   ['path', 'Path', '/api/'],
   ['client', 'Client', 'IP or CIDR'],
+  ['user', 'User', 'name'],
   ['id', 'Request ID', 'X-Request-ID'],
   ['slower-than', 'Slower than', '500ms'],
 ] as const;
@@ -40,7 +42,15 @@ const CACHE_RESULTS = Object.entries({
 });
 
 const COLUMNS: readonly Column<TailRequest>[] = [
-  { title: 'Time', cell: ({ atMs }) => <span class="muted">{CLOCK.format(atMs)}</span> },
+  {
+    title: 'Time',
+    cell: ({ atMs }) => (
+      <span class="muted">
+        {dayText(atMs)}
+        {CLOCK.format(atMs)}
+      </span>
+    ),
+  },
   {
     title: 'Status',
     cell: (row) => <StatusBadge {...row} />,
@@ -106,9 +116,11 @@ export function TailView({ query, hasReplicas }: { query: URLSearchParams; hasRe
   const parameters = filter.toString();
   const { rows, notes, isConnected, error } = useTail(parameters);
   const pause = usePause(rows);
-  const shown = pause.value
-    .filter((row) => 'gap' in row || row.parameters === parameters || matchesFilter(row, filter))
-    .slice(0, MAX_SHOWN);
+  const matching = pause.value.filter(
+    (row) => 'gap' in row || row.parameters === parameters || matchesFilter(row, filter),
+  );
+  const excess =
+    matching.length > MAX_SHOWN ? ['Earlier requests are not listed. Add a filter to reach them.'] : [];
   return (
     <>
       <div class="title">
@@ -128,14 +140,20 @@ export function TailView({ query, hasReplicas }: { query: URLSearchParams; hasRe
       <PauseNotice pause={pause} />
       {error?.isTemporary !== false && (
         <Requests
-          rows={shown}
-          notes={notes}
+          rows={matching.slice(0, MAX_SHOWN)}
+          notes={[...notes, ...excess]}
           isConnected={isConnected}
           columns={hasReplicas ? [...COLUMNS, REPLICA] : COLUMNS}
         />
       )}
     </>
   );
+}
+
+/** The history reaches back several days. */
+function dayText(atMs: number): string {
+  const day = DAY.format(atMs);
+  return day === DAY.format(Date.now()) ? '' : `${day} `;
 }
 
 interface RequestsProps {

@@ -225,7 +225,7 @@ async function checkForms({ page, gateway, check, open, screenshot }: Session): 
     assert.deepEqual(times.filter(isNewer), []);
     await page.getByLabel('Status').fill('5xx');
     await page.keyboard.press('Enter');
-    await shows(page, '.tail', 'are not kept', 'The history has the requests that failed');
+    await shows(page, '.tail', 'are not kept', 'The history has the failed and slow requests');
     await shows(page, 'tbody tr', '503', '/reviews');
     assert.equal(await page.locator('td[data-title=Status]', { hasNotText: '503' }).count(), 0);
   });

@@ -61,7 +61,7 @@ export async function checkTailRows({ page, gateway, check, open, screenshot }: 
       ] as const) {
         await open(`tail?id=${id}`);
         await page.reload();
-        await shows(page, '.tail', shown, 'are not kept', 'The history has the requests that failed');
+        await shows(page, '.tail', shown, 'are not kept', 'The history has the failed and slow requests');
       }
       await page.goto(here);
     },

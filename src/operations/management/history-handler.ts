@@ -39,8 +39,8 @@ export function parseHistoryQuery(
     return {
       problem: `The ${sinceMs === undefined ? 'since' : 'until'} filter must be a duration, such as 12h, or a time with its zone, such as 2027-01-09T10:40Z.`,
     };
-  return sinceMs > untilMs
-    ? { problem: 'The since filter must be earlier than until.' }
+  return sinceMs > Math.min(untilMs, nowMs)
+    ? { problem: 'The since filter must be in the past, and earlier than until.' }
     : { filter, sinceMs, untilMs };
 }
 

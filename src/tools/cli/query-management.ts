@@ -51,8 +51,15 @@ export async function requestManagement(
     const message = `No gateway responds at ${url.origin}: ${messageOf(cause)}. Check that it is running and that this is its management port.`;
     throw new OperatorError('ERR_ENVIRONMENT', message, { cause: error });
   });
-  if (!response.ok) throw new ManagementRefusal(response.status, (await response.text()).trim());
-  return response;
+  if (response.ok) return response;
+  const reason = (await response.text()).trim();
+  const isUnknown = response.status === 404 && reason.startsWith('known paths:');
+  throw new ManagementRefusal(
+    response.status,
+    isUnknown
+      ? `it has no ${url.pathname}. Check that it is as new as this program, and that this is its management port.`
+      : reason,
+  );
 }
 
 /** The first word of the file. `-` is standard input. */

@@ -146,7 +146,7 @@ describe('tail --since and top', function () {
   });
 
   it('refuses a time that it cannot read', async () => {
-    for (const since of ['12', 'yesterday', '2027-01-09T10:40', '2027-13-01T10:40Z'])
+    for (const since of ['12', 'yesterday', '2027-01-09T10:40', '2026-13-01T10:40Z', '2999-01-01T00:00Z'])
       expect(await tail({ since }).catch((error: unknown) => error)).to.include({ code: 'ERR_USAGE' });
   });
 

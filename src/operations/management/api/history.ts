@@ -91,7 +91,7 @@ export function historyNotes(
     ...(off.length > 0
       ? [`The history is off on ${off.join(', ')}, because mgmt.history_size_bytes is 0.`]
       : []),
-    ...(kept.length > 0 ? [completeness(kept, timeText)] : []),
+    ...(kept.length > 0 ? completeness(kept, timeText) : []),
     ...HISTORY_KINDS.flatMap((kind) => {
       const times = kept.flatMap(({ evicted }) => evicted.filter((one) => one.kind === kind));
       if (times.length === 0) return [];
@@ -105,13 +105,20 @@ export function historyNotes(
   ];
 }
 
-/** A replica that has started later may have replaced one whose history is gone. */
-function completeness(histories: readonly ReplicaHistory[], timeText: (atMs: number) => string): string {
+/** A replica that has started later may have replaced another. Nothing reveals one that has stopped without a successor. */
+function completeness(
+  histories: readonly ReplicaHistory[],
+  timeText: (atMs: number) => string,
+): readonly string[] {
   const newest = histories.reduce((a, b) => (b.startedAtMs > a.startedAtMs ? b : a));
   const { replica, isStandalone, startedAtMs, sinceMs } = newest;
   const since =
     startedAtMs > sinceMs
       ? `${timeText(startedAtMs)}, when ${isStandalone ? 'the gateway' : replica} started`
       : timeText(sinceMs);
-  return `The history has the requests that failed or took at least ${latencyText(SLOW_REQUEST_MS)} since ${since}.`;
+  const scope = `It covers ${countText(histories.length, 'running replica')}, and no pod that has stopped.`;
+  return [
+    `The history has the failed and slow requests (${latencyText(SLOW_REQUEST_MS)} or more) since ${since}.`,
+    ...(isStandalone ? [] : [scope]),
+  ];
 }

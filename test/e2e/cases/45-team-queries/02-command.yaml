@@ -54,7 +54,7 @@ commands:
     expect:
       [
         'Z 503 .* GET shop\..*/page\?status=… .*backend=Service/e2e-',
-        'The history has the requests that failed',
+        'The history has the failed and slow requests',
       ]
     reject: [rival]
   - run: |

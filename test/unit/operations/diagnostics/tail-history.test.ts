@@ -149,6 +149,7 @@ describe('the history of the tail', () => {
     const notes = async (sinceMs: number) =>
       historyNotes([await first.read({}, sinceMs), await second.read({}, sinceMs)], String);
     expect((await notes(0))[0]).to.match(/since 5000, when b started\.$/);
+    expect((await notes(0))[1]).to.equal('It covers 2 running replicas, and no pod that has stopped.');
     expect((await notes(6_000))[0]).to.match(/since 6000\.$/);
     expect((await first.read()).entries).to.have.length(1);
     nowMs = 8 * 86_400_000;
