@@ -69,3 +69,20 @@ spec: {parentRefs: [{kind: ListenerSet, name: edge}], rules: [{backendRefs: [{na
 kind: HTTPRoute
 metadata: {name: set-of-another-team, namespace: blog}
 spec: {parentRefs: [{name: storefront}], rules: [{backendRefs: [{name: shop, port: 80}]}]}
+---
+kind: Namespace
+metadata: {name: shop}
+---
+kind: HTTPRoute
+metadata: {name: set-that-does-not-admit, namespace: blog}
+spec: {parentRefs: [{name: storefrnt, namespace: shop}], rules: [{backendRefs: [{name: shop, port: 80}]}]}
+---
+kind: ListenerSet
+metadata: {name: partners, namespace: shop}
+spec:
+  parentRef: {name: edge, namespace: infra}
+  listeners: [{name: http, port: 80, protocol: HTTP, hostname: partners.test, allowedRoutes: {namespaces: {from: All}}}]
+---
+kind: HTTPRoute
+metadata: {name: set-that-admits, namespace: blog}
+spec: {parentRefs: [{name: partners, namespace: shop}], rules: [{backendRefs: [{name: shop, port: 80}]}]}

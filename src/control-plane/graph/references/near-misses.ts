@@ -1,10 +1,17 @@
-import { absentObject, atField, type Message, suffixed } from '../../../shared/causes/problem-message.js';
+import {
+  absentObject,
+  atField,
+  detailed,
+  type Message,
+  suffixed,
+} from '../../../shared/causes/problem-message.js';
 import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
 import { GATEWAY_GROUP } from '../../apis/groups.js';
 import { objectRefOf, type ObjectRef } from '../../apis/object-ref.js';
 import { nearestKey } from '../../../shared/util/text/nearest-key.js';
 import type { Rows } from '../context.js';
 import type { Tables } from '../memory/lookup.js';
+import { allowsNamespace } from '../nodes/attachment.js';
 import type { AnyRoute } from '../nodes/kind-resolver.js';
 import type { List } from '../../../shared/util/collections/list.js';
 
@@ -46,14 +53,30 @@ function missedParent(
     if (group !== GATEWAY_GROUP || !isParentKind(kind) || cluster[kind].has(key)) continue;
     // What is in a namespace that is not watched cannot be known.
     if (namespace !== metadata.namespace && !cluster.Namespace.has(namespace)) continue;
-    const meant = meantParent(kind, { namespace, name }, ours);
-    if (meant !== undefined)
-      return atField(
-        `spec.parentRefs[${index}]`,
-        suffixed(absentObject(kind, key), `, did you mean ${meant}?`),
-      );
+    const sets = ours.listenerSets.keys().filter((one) => isVisible(one, metadata.namespace, cluster));
+    const meant = meantParent(kind, key, { Gateway: ours.gateways.keys(), ListenerSet: sets });
+    if (meant !== undefined) return atField(`spec.parentRefs[${index}]`, withHint(kind, key, meant));
   }
   return undefined;
+}
+
+/** Every Gateway is suggested. A ListenerSet belongs to a team, so another namespace learns of it only if it admits that namespace. */
+function isVisible(key: string, namespace: string, { ListenerSet, Namespace }: ClusterSnapshot): boolean {
+  const set = ListenerSet.get(key);
+  if (!set) return false;
+  const home = set.metadata.namespace;
+  return (
+    home === namespace ||
+    set.spec.listeners.some(({ allowedRoutes }) =>
+      allowsNamespace(allowedRoutes.namespaces, home, namespace, (name) => Namespace.get(name)),
+    )
+  );
+}
+
+function withHint(kind: string, key: string, meant: string): Message {
+  return detailed(suffixed(absentObject(kind, key), `, did you mean ${meant}?`), {
+    fix: `Refer to ${meant}, or create the ${kind}.`,
+  });
 }
 
 function isParentKind(kind: string): kind is ParentKind {
@@ -63,13 +86,10 @@ function isParentKind(kind: string): kind is ParentKind {
 /** The same name with the other kind comes first, because `kind` defaults to Gateway and is easily omitted. */
 function meantParent(
   kind: ParentKind,
-  { namespace, name }: Pick<ObjectRef, 'namespace' | 'name'>,
-  { gateways, listenerSets }: OurParents,
+  key: string,
+  { Gateway, ListenerSet }: Readonly<Record<ParentKind, Iterable<string>>>,
 ): string | undefined {
-  const key = `${namespace}/${name}`;
-  // ListenerSets belong to teams, so those of other namespaces are not suggested.
-  const sets = listenerSets.keys().filter((one) => one.startsWith(`${namespace}/`));
-  const nearest = { Gateway: nearestKey(key, gateways.keys())?.key, ListenerSet: nearestKey(key, sets)?.key };
+  const nearest = { Gateway: nearestKey(key, Gateway)?.key, ListenerSet: nearestKey(key, ListenerSet)?.key };
   const otherKind = kind === 'Gateway' ? 'ListenerSet' : 'Gateway';
   const other = nearest[otherKind];
   if (other === undefined || (other !== key && nearest[kind] !== undefined)) return nearest[kind];
@@ -84,10 +104,7 @@ function missedClasses(
     const { gatewayClassName: name } = gateway.spec;
     const meant = GatewayClass.has(name) ? undefined : nearestKey(name, ours.keys())?.key;
     if (meant === undefined) return [];
-    const message = atField(
-      'spec.gatewayClassName',
-      suffixed(absentObject('GatewayClass', name), `, did you mean ${meant}?`),
-    );
+    const message = atField('spec.gatewayClassName', withHint('GatewayClass', name, meant));
     return [{ ref: objectRefOf('Gateway', gateway), message }];
   });
 }

@@ -265,3 +265,18 @@ describe('the report of a mistake in a cluster', () => {
       .and.not.deep.equal(effects('ngin', '/a'));
   });
 });
+
+describe('a route that omits kind: ListenerSet', () => {
+  it('gets a fix that agrees with the hint', () => {
+    const listeners = [{ name: 'http', protocol: 'HTTP', port: 80 }];
+    const others = [
+      k8s.gatewayClass(),
+      k8s.gateway('shop/edge', listeners),
+      k8s.manifest('ListenerSet', 'shop/storefront', { parentRef: { name: 'edge' }, listeners }),
+      k8s.httpRoute('shop/app', 'storefront', [k8s.ruleTo('app')]),
+    ];
+    expect(statusOf({ others }).join()).to.contain(
+      'Refer to shop/storefront with kind: ListenerSet, or create the Gateway.',
+    );
+  });
+});
