@@ -74,8 +74,9 @@ export class ForeignNames {
    * the namespace's conditions or Events stays, also after a prefix such as `Listener https: `.
    */
   withhold(text: string): string {
-    const isEnd = (end: string): boolean => text.endsWith(end) && !this.hasName(text.slice(0, -end.length));
-    return !this.hasName(text) || this.#published().some(isEnd) ? text : HIDDEN_TEXT;
+    const coversForeignNames = (suffix: string): boolean =>
+      text.endsWith(suffix) && !this.hasName(text.slice(0, -suffix.length));
+    return !this.hasName(text) || this.#published().some(coversForeignNames) ? text : HIDDEN_TEXT;
   }
 
   /** Like {@link withhold}, also for a foreign address. For the errors of requests. */
