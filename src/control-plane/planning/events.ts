@@ -22,7 +22,7 @@ export const EVENT_REASONS = {
     "Users may share personal pages: `bypass.cookies: ['*']` misses OpenID Connect cookies, or a filter sets a lifetime.",
   Conflicted: AS_CONDITION,
   EndpointsFailing:
-    'All endpoints of a backend are failing health checks or requests. They still receive requests.',
+    'All endpoints of a backend fail health checks or repeated requests, or the backend hangs. They still receive requests.',
   FailingOver: 'The requests for a backend of the route [go to another backend](../guides/failover.md).',
   GrantMissing: AS_CONDITION,
   HighErrorRate:
@@ -41,7 +41,7 @@ export const EVENT_REASONS = {
   NoEffect:
     'A selector of the policy matches nothing, its IP ACL allows every client, it has no settings, or a directive, user or certificate is skipped.',
   NoEndpoints:
-    'A backend of the route has no ready endpoint. Its share of requests gets 503, or [waits](../guides/scale-to-zero.md).',
+    'A backend or authentication service of the route has no ready endpoint. Its share of requests gets 503, or [waits](../guides/scale-to-zero.md).',
   NotGranted: AS_CONDITION,
   NoValidCACertificate: AS_CONDITION,
   PathConflict:

@@ -39,7 +39,7 @@ function isWarning({ type }: PlannedEvent): boolean {
 }
 
 /** The same for all Events about one problem of an object, whatever their wording. */
-export function problemKey({ object, reason }: PlannedEvent): string {
+export function problemKey({ object, reason }: Pick<PlannedEvent, 'object' | 'reason'>): string {
   return JSON.stringify([object.kind, object.namespace, object.name, object.uid, reason]);
 }
 

@@ -7,10 +7,12 @@ export interface KnownFailure extends EndpointFailure {
   readonly backend: string;
   readonly endpoint: string;
   readonly atMs: number;
+  /** More than one request has failed since the last success. */
+  readonly isRepeated?: boolean;
 }
 
 /** Without requests nothing is known about an endpoint, so an old failure is no longer shown. */
-const FAILURE_LIFETIME_MS = 10 * 60_000;
+export const FAILURE_LIFETIME_MS = 10 * 60_000;
 
 /** The last error of each failing endpoint, from all workers. Logs when an endpoint becomes unreachable and when it recovers. */
 export class BackendFailures {
@@ -25,8 +27,11 @@ export class BackendFailures {
     bus.subscribe(BACKEND_EVENTS, ({ backend, endpoint, failure }) => {
       const key = `${backend} ${endpoint}`;
       const wasUnreachable = isUnreachable(this.#failures.get(key));
+      // Workers report server errors only after several in a row.
+      const isRepeated =
+        this.#failures.has(key) || failure?.kind === 'status' || failure?.kind === 'truncated';
       this.#failures.delete(key);
-      if (failure) this.#failures.set(key, { ...failure, backend, endpoint, atMs: now() });
+      if (failure) this.#failures.set(key, { ...failure, backend, endpoint, atMs: now(), isRepeated });
       if (isUnreachable(failure) && !wasUnreachable)
         logger.warn({ backend, endpoint, problem: failure?.detail }, 'backend endpoint is unreachable');
       if (wasUnreachable && !failure) logger.info({ backend, endpoint }, 'backend endpoint has recovered');

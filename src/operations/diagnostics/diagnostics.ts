@@ -34,7 +34,7 @@ import {
 import { remedyOf } from '../../shared/causes/object-problems.js';
 import { unservedRoutes } from './unserved-routes.js';
 import { slicePortMismatch } from './service-slices.js';
-import { type Outages, outagesOf } from './outages.js';
+import { Outages } from './outages.js';
 import { servedLabels } from './served-labels.js';
 
 /** The result of the last pass of the control plane. */
@@ -104,19 +104,21 @@ export class Diagnostics {
 
   /** The problems of endpoints and traffic, by the object that they affect. */
   outages(): Outages | undefined {
-    const { isStandalone, impaired } = this.#sources;
+    const { isStandalone, impaired, now } = this.#sources;
     const served = this.#sources.served();
     if (!served) return undefined;
-    const sources = {
+    return new Outages({
       cluster: served.cluster,
       isStandalone,
+      upstreams: served.configuration.upstreams,
+      index: this.#index(served),
+      routes: servedLabels(served.configuration).route(),
+      states: this.#endpointStates(),
       ofBackends: this.#backendProblems(served),
-      // Another problem may explain the errors, but does not say that clients were affected.
-      ofErrorShares: errorShareProblems(this.#responses(served), []),
-      failovers: this.#index(served).failovers(this.#endpointStates()),
+      responses: this.#responses(served),
       impaired: impaired(),
-    };
-    return outagesOf(sources, servedLabels(served.configuration).route());
+      nowMs: now(),
+    });
   }
 
   #responses(served: Served): readonly PairResponses[] {
@@ -224,7 +226,12 @@ export class Diagnostics {
     return [...new Map(problems.map((problem) => [problem.subject + problem.cause, problem])).values()].map(
       (problem) => ({
         ...problem,
-        routes: (users.get(problem.subject) ?? []).filter((id) => index.sendsTo(id, problem.subject, states)),
+        routes: [
+          ...new Set([
+            ...(users.get(problem.subject) ?? []).filter((id) => index.sendsTo(id, problem.subject, states)),
+            ...index.authenticatedBy(problem.subject),
+          ]),
+        ],
       }),
     );
   }

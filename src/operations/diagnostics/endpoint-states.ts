@@ -1,12 +1,14 @@
 import { takesReads, takesWrites } from '../../engine/backends/upstream/backend-failover.js';
 import type { FailoverTarget } from '../../engine/pipeline/exchange/backend/upstream.js';
-import type { UpstreamHealth } from '../../shared/ir/endpoint-health.js';
+import type { EndpointHealth, UpstreamHealth } from '../../shared/ir/endpoint-health.js';
 import { isReady, type Upstream } from '../../shared/ir/upstream.js';
 import type { EndpointView } from '../management/api/routes.js';
 import { isUnreachable, type KnownFailure } from './backend-failures.js';
 
 export interface EndpointState extends EndpointView {
   readonly failure?: KnownFailure;
+  /** Set if the endpoint is ejected or fails its health check. */
+  readonly health?: EndpointHealth;
 }
 
 interface Reports {
@@ -69,18 +71,19 @@ export class EndpointStates {
   }
 
   of({ key, endpoints }: Upstream): readonly EndpointState[] {
-    const health = this.#impaired.get(key);
-    const ejected = new Map(health?.out.map(({ endpoint, problem }) => [endpoint, problem]));
+    const impaired = this.#impaired.get(key);
+    const ejected = new Map(impaired?.out.map((health) => [health.endpoint, health]));
     return endpoints.map(({ address: host, port, isLeaving, isLastResort }): EndpointState => {
       const address = `${host}:${port}`;
       const failure = this.#failures.get(`${key} ${address}`);
-      const problem = ejected.get(address);
+      const health = ejected.get(address);
       // When too few endpoints are healthy, the unhealthy ones get requests as well.
-      if (problem !== undefined)
+      if (health?.problem !== undefined)
         return {
           address,
-          state: health?.isPanic ? 'failing' : 'ejected',
-          problem,
+          state: impaired?.isPanic ? 'failing' : 'ejected',
+          problem: health.problem,
+          health,
           ...(failure && { failure }),
         };
       if (failure) return { address, state: 'failing', problem: failure.detail, failure };

@@ -64,13 +64,29 @@ export function errorShareProblems(
   return [...backends, ...unexplained(ofRoutes, [...known, ...backends])];
 }
 
-function backendProblems(backend: string, pairs: readonly PairResponses[]): readonly Problem[] {
-  // An error such as that of a rate limit counts against the route alone.
-  const tried = pairs.map((pair) => ({
+/** Whether clients got responses, and few of them were server errors. */
+export function hasSuccesses(pairs: readonly PairResponses[]): boolean {
+  const responses = sum(pairs.map(({ requests, unanswered }) => requests - unanswered));
+  return responses > 0 && sum(pairs.map(({ serverErrors }) => serverErrors)) <= responses * WARNING_SHARE;
+}
+
+/** Like {@link hasSuccesses}, but cache hits and the gateway's own responses say nothing about a backend. */
+export function hasBackendSuccesses(pairs: readonly PairResponses[]): boolean {
+  const tried = pairs.map(withoutOwnErrors);
+  return hasSuccesses(tried) && sum(tried.map(({ responded, serverErrors }) => responded - serverErrors)) > 0;
+}
+
+/** An error such as that of a rate limit counts against the route alone. */
+function withoutOwnErrors(pair: PairResponses): PairResponses {
+  return {
     ...pair,
     requests: pair.requests - pair.ownErrors,
     serverErrors: pair.serverErrors - pair.ownErrors,
-  }));
+  };
+}
+
+function backendProblems(backend: string, pairs: readonly PairResponses[]): readonly Problem[] {
+  const tried = pairs.map(withoutOwnErrors);
   const [problem] = problemOf(backend, tried);
   if (!problem) return silenceProblems(backend, pairs);
   const routes = tried

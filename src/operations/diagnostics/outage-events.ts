@@ -1,38 +1,44 @@
-import { eventKey, problemKey, resolvedEvent } from '../../control-plane/status/event-changes.js';
+import { problemKey, resolvedEvent } from '../../control-plane/status/event-changes.js';
 import type { PlannedEvent } from '../../control-plane/planning/events.js';
 import type { OutageSink } from '../../control-plane/status/sinks.js';
 import type { Clock } from '../../shared/util/async/clock.js';
-import { objectId } from './object-ids.js';
-import type { Outages } from './outages.js';
+import { eventOf, type Finding, type Outages } from './outages.js';
 
 const CHECK_MS = 5_000;
-/** Less than the interval, because a timer can fire slightly early. */
-const NEXT_CHECK_MS = CHECK_MS / 2;
-/** The time that pods get to start, and for which an outage must be absent before it has ended. */
+/** The next check confirms an outage. This is less than the interval, because a timer can fire slightly early. */
+const CONFIRMATION_DELAY_MS = CHECK_MS / 2;
+/** The time that pods get to start, and for which an outage must be absent before it can end. */
 const SETTLE_MS = 30_000;
-/** Less the Events that still wait for the API server, so that outages never fill their queue. */
+/** Events that still wait for the API server count against this limit, so that outages never fill their queue. */
 const MAX_EVENTS_PER_CHECK = 50;
 
+/** Of one backend of an object, for one reason. */
 interface Outage {
-  event: PlannedEvent;
+  finding: Finding;
   seenAtMs: number;
-  /** From when `event` may be recorded. */
-  dueAtMs: number;
-  recorded?: PlannedEvent;
+  /** A check that sees the outage from this time on confirms it. */
+  readonly dueAtMs: number;
+  isReported: boolean;
+}
+
+interface DueEvent {
+  readonly event: PlannedEvent;
+  readonly onRecorded: () => void;
 }
 
 /**
- * Records an outage that two checks have seen, and its end. Nothing is queued: an Event that exceeds a rate limit is
- * decided again by the next check, so the last Event of an object becomes true.
+ * Records an outage that two checks have seen, and its end once there is evidence of recovery. Nothing is queued: if an
+ * Event exceeds a rate limit, a later check records the state of that time.
  */
 export class OutageEvents {
   readonly #read: () => Outages | undefined;
   readonly #sink: OutageSink;
   readonly #clock: Clock;
-  /** At most one for each object and reason. */
+  /** By {@link keyOf}. */
   readonly #outages = new Map<string, Outage>();
-  /** The routes of the previous check. */
-  #routes: ReadonlySet<string> | undefined;
+  /** The recorded Warnings that have had no `Resolved`, by object and reason. */
+  readonly #warnings = new Map<string, PlannedEvent>();
+  #previous: { readonly routes: ReadonlySet<string>; readonly atMs: number } | undefined;
 
   constructor(read: () => Outages | undefined, sink: OutageSink, clock: Clock) {
     this.#read = read;
@@ -46,63 +52,115 @@ export class OutageEvents {
       await this.#clock.sleep(CHECK_MS, signal);
       if (signal.aborted) return;
       const current = this.#sink.isRecording ? this.#read() : undefined;
-      // A later term starts afresh, because another leader may have recorded Events meanwhile.
-      if (current) this.#check(current, this.#clock.now());
-      else this.#outages.clear();
-      this.#routes = current?.routes;
+      const nowMs = this.#clock.now();
+      if (current) this.#check(current, nowMs);
+      else {
+        // A later term starts afresh, because another leader may have recorded Events meanwhile.
+        this.#outages.clear();
+        this.#warnings.clear();
+      }
+      this.#previous = current && { routes: current.routes, atMs: nowMs };
     }
   }
 
-  #check({ events, isServed }: Outages, nowMs: number): void {
-    for (const event of events) this.#observe(event, nowMs);
-    const hasEnded = ({ seenAtMs }: Outage): boolean => nowMs - seenAtMs > SETTLE_MS;
-    for (const [key, outage] of this.#outages)
-      if (!isServed(outage.event.object) || (hasEnded(outage) && !outage.recorded)) this.#outages.delete(key);
-    const isDue = ({ event, seenAtMs, dueAtMs, recorded }: Outage): boolean =>
-      seenAtMs === nowMs && dueAtMs <= nowMs && (!recorded || eventKey(recorded) !== eventKey(event));
+  #check(current: Outages, nowMs: number): void {
+    for (const finding of current.findings()) this.#observe(finding, nowMs);
+    for (const [key, outage] of this.#outages) {
+      const { finding, seenAtMs } = outage;
+      const hasEnded =
+        nowMs - seenAtMs > SETTLE_MS && (!isConfirmedWarning(outage) || current.hasRecovered(finding));
+      if (hasEnded || !current.isServed(finding.object)) this.#outages.delete(key);
+    }
+    for (const [key, { object }] of this.#warnings) if (!current.isServed(object)) this.#warnings.delete(key);
     let room = MAX_EVENTS_PER_CHECK - this.#sink.backlog;
-    for (const outage of this.#inTurn((one) => hasEnded(one) || isDue(one))) {
+    for (const { event, onRecorded } of this.#inTurn([...this.#recoveries(), ...this.#reports(nowMs)])) {
       if (room <= 0) return;
-      const { event } = outage;
-      if (!this.#sink.recordOutage(hasEnded(outage) ? resolvedEvent(event) : event)) continue;
+      if (!this.#sink.recordOutage(event)) continue;
       room -= 1;
-      outage.recorded = event;
-      if (hasEnded(outage)) this.#outages.delete(problemKey(event));
+      onRecorded();
     }
   }
 
-  #observe(event: PlannedEvent, nowMs: number): void {
-    const key = problemKey(event);
+  #observe(finding: Finding, nowMs: number): void {
+    const warningKey = keyOf({ ...finding, isScaledToZero: false });
+    const warning = this.#outages.get(warningKey);
+    if (finding.isScaledToZero && warning) {
+      if (!isConfirmedWarning(warning)) this.#outages.delete(warningKey);
+      else {
+        // The outage continues when its pods terminate, as on a lost node. After a recovery, `Resolved` comes first.
+        if (warning.seenAtMs === this.#previous?.atMs) warning.seenAtMs = nowMs;
+        return;
+      }
+    }
+    const key = keyOf(finding);
     const known = this.#outages.get(key);
     if (!known) {
-      // The pods of a new route may still be starting. To a new leader, every object is new.
-      const wasServed =
-        event.object.kind === 'Service' ? this.#routes : this.#routes?.has(objectId(event.object));
-      this.#outages.set(key, {
-        event,
-        seenAtMs: nowMs,
-        dueAtMs: nowMs + (wasServed ? NEXT_CHECK_MS : SETTLE_MS),
-      });
+      const dueAtMs = nowMs + (this.#mayBeStarting(finding) ? SETTLE_MS : CONFIRMATION_DELAY_MS);
+      this.#outages.set(key, { finding, seenAtMs: nowMs, dueAtMs, isReported: false });
       return;
     }
-    if (known.recorded && eventKey(known.event) !== eventKey(event)) {
-      // The first pod after a scale from zero may still be starting too.
-      known.dueAtMs = nowMs + (known.recorded.type === 'Normal' ? SETTLE_MS : NEXT_CHECK_MS);
-    }
-    known.event = event;
+    // Failures that return after a pause in traffic get a new Event, because the API server deletes old ones.
+    if (nowMs - known.seenAtMs > SETTLE_MS + CHECK_MS) known.isReported = false;
+    known.finding = finding;
     known.seenAtMs = nowMs;
   }
 
-  /** Namespaces take turns, beginning with those that have had the fewest Events for their current outages. */
-  #inTurn(isDue: (outage: Outage) => boolean): readonly Outage[] {
-    const byNamespace = Map.groupBy(this.#outages.values(), ({ event }) => event.object.namespace);
-    return [...byNamespace.values()]
-      .flatMap((outages) => {
-        const due = outages.filter(isDue);
-        const done = outages.length - due.length;
-        return due.map((outage, index) => ({ outage, turn: done + index }));
-      })
-      .sort((a, b) => a.turn - b.turn)
-      .map(({ outage }) => outage);
+  /** Whether the route is new, or the backend was just scaled to zero. To a new leader, every object is new. */
+  #mayBeStarting(finding: Finding): boolean {
+    const { object, subject } = finding;
+    const wasServed = object.kind === 'Service' ? this.#previous : this.#previous?.routes.has(subject);
+    return !wasServed || this.#outages.has(keyOf({ ...finding, isScaledToZero: true }));
   }
+
+  /** A Warning is resolved when the outages of all its backends have ended. */
+  #recoveries(): readonly DueEvent[] {
+    const open = new Set(
+      [...this.#outages.values()].flatMap(({ finding }) =>
+        finding.isScaledToZero ? [] : problemKey(finding),
+      ),
+    );
+    return [...this.#warnings]
+      .filter(([key]) => !open.has(key))
+      .map(([key, warning]) => ({
+        event: resolvedEvent(warning),
+        onRecorded: () => this.#warnings.delete(key),
+      }));
+  }
+
+  /** The backends of an object share an Event, which is recorded again when another backend joins them. */
+  #reports(nowMs: number): readonly DueEvent[] {
+    const confirmed = this.#outages
+      .values()
+      .filter(({ seenAtMs, dueAtMs }) => seenAtMs === nowMs && dueAtMs <= nowMs);
+    const groups = Map.groupBy(confirmed, ({ finding }) => keyOf({ ...finding, backend: '' }));
+    return [...groups.values()].flatMap((outages) => {
+      if (outages.every(({ isReported }) => isReported)) return [];
+      const event = eventOf(outages.map(({ finding }) => finding));
+      if (!event) return [];
+      const onRecorded = (): void => {
+        for (const outage of outages) outage.isReported = true;
+        if (event.type === 'Warning') this.#warnings.set(problemKey(event), event);
+      };
+      return { event, onRecorded };
+    });
+  }
+
+  /** Namespaces take turns, beginning with those that have the fewest unresolved Warnings. */
+  #inTurn(due: readonly DueEvent[]): readonly DueEvent[] {
+    const warnings = Map.groupBy(this.#warnings.values(), ({ object }) => object.namespace);
+    return [...Map.groupBy(due, ({ event }) => event.object.namespace)]
+      .flatMap(([namespace, events]) =>
+        events.map((one, index) => ({ one, turn: (warnings.get(namespace)?.length ?? 0) + index })),
+      )
+      .sort((a, b) => a.turn - b.turn)
+      .map(({ one }) => one);
+  }
+}
+
+function keyOf(finding: Finding): string {
+  return [problemKey(finding), finding.backend, finding.isScaledToZero].join(' ');
+}
+
+function isConfirmedWarning({ finding, seenAtMs, dueAtMs }: Outage): boolean {
+  return !finding.isScaledToZero && seenAtMs >= dueAtMs;
 }

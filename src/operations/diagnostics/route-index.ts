@@ -1,11 +1,12 @@
 import { splitRouteKey } from '../../shared/formats/object-keys.js';
-import { titleOf } from '../../controls/definitions.js';
+import { descriptionOf, titleOf } from '../../controls/definitions.js';
 import { type Closure, closureOf } from '../../controls/ip-acl/config.js';
 import { type HttpRoute, type HttpRule, type VirtualHost } from '../../shared/ir/http.js';
 import type { Listener, Server } from '../../shared/ir/listener.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import type { Refusal, Upstream } from '../../shared/ir/upstream.js';
-import { defined } from '../../shared/util/collections/collections.js';
+import { appendTo, defined } from '../../shared/util/collections/collections.js';
+import { lazy } from '../../shared/util/lazy.js';
 import type { Problem } from '../management/api/overview.js';
 import {
   type BackendView,
@@ -24,7 +25,7 @@ import { matchText, pathText } from './match-text.js';
 import { backendId, listenerName, routeId } from './object-ids.js';
 import type { PolicyIndex } from './policy-index.js';
 import { ruleSettings } from './settings.js';
-import { stepsOf } from '../../shared/ir/request-order.js';
+import { type ControlRole, stepsOf } from '../../shared/ir/request-order.js';
 import { stepTitles } from './step-titles.js';
 
 interface Location {
@@ -63,6 +64,17 @@ export class RouteIndex {
   readonly #controlTitles: ReadonlyMap<string, string>;
   #refusals: readonly { readonly id: string; readonly text: string }[] | undefined;
   #summaries: readonly RouteSummary[] | undefined;
+  /** By key. */
+  readonly #controls = lazy(
+    () => new Map(this.#configuration.accessControls.map((one) => [one.key, one] as const)),
+  );
+  /** Route ids by the id of their authentication service. */
+  readonly #authenticated = lazy(() => {
+    const ids = new Map<string, string[]>();
+    for (const id of this.#routes.keys())
+      for (const service of this.#servicesOf(id, 'authenticator')) appendTo(ids, service, id);
+    return ids;
+  });
 
   constructor(configuration: ProxyConfiguration, policies: PolicyIndex) {
     const { routes, virtualHosts, upstreams } = configuration;
@@ -192,6 +204,45 @@ export class RouteIndex {
     return this.#rulesOf(id)
       .flatMap((rule) => servingBackendsOf({ rule, upstreams: this.#upstreams, states }))
       .some(({ upstream }) => upstream !== undefined && backendId(upstream) === backend);
+  }
+
+  /** Whether a route names a backend, with any weight. */
+  hasBackend(id: string, backend: string): boolean {
+    return this.#partsOf(id).backends.some(({ upstream = '' }) => backendId(upstream) === backend);
+  }
+
+  /** Like {@link sendsTo}, but includes a backend that failover replaces, and the services of the route's controls. */
+  uses(id: string, backend: string, states: EndpointStates): boolean {
+    return (
+      this.#partsOf(id).backends.some(
+        ({ upstream = '', weight }) => weight > 0 && backendId(upstream) === backend,
+      ) ||
+      this.sendsTo(id, backend, states) ||
+      this.#servicesOf(id).includes(backend)
+    );
+  }
+
+  /** The ids of the routes whose authentication calls a backend. */
+  authenticatedBy(backend: string): readonly string[] {
+    return this.#authenticated().get(backend) ?? [];
+  }
+
+  /** The ids of the services that a route's ExternalAuth filters call, and its controls, or only those with `role`. */
+  #servicesOf(id: string, role?: ControlRole): readonly string[] {
+    const { routes, rules } = this.#partsOf(id);
+    const ofListeners = routes
+      .flatMap(({ key }) => this.#hosts.get(key) ?? [])
+      .flatMap((host) => host.listenerFilters ?? []);
+    const ofFilters = [...ofListeners, ...rules, ...rules.flatMap(({ backends }) => backends)]
+      .flatMap(({ filters }) => filters)
+      .flatMap((filter) => (filter.type === 'external-auth' ? (filter.upstream ?? []) : []));
+    const ofControls = rules
+      .flatMap(({ accessControls = [] }) => accessControls)
+      .flatMap((key) => this.#controls().get(key) ?? [])
+      .filter((control) => role === undefined || descriptionOf(control).role === role)
+      .flatMap((control) => descriptionOf(control).services?.(control) ?? [])
+      .map(({ upstream }) => upstream);
+    return distinct([...ofFilters, ...ofControls].map(backendId));
   }
 
   #partsOf(id: string) {

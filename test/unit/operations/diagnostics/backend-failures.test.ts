@@ -70,6 +70,19 @@ describe('backend failures without health checks', () => {
     expect(failing()).to.deep.equal(['192.0.2.1:1 repeated 503 responses']);
   });
 
+  it('are repeated after a second report without a success, or after five 5xx responses', () => {
+    const repeated = () => failures.current().map(({ isRepeated }) => isRepeated);
+    first!.recordFailure(at(1), REFUSED);
+    expect(repeated()).to.deep.equal([false]);
+    now += 5_000;
+    second!.recordFailure(at(1), REFUSED);
+    expect(repeated()).to.deep.equal([true]);
+    first!.record(response(1, 200));
+    first!.recordFailure(at(1), REFUSED);
+    for (let count = 0; count < 5; count++) first!.record(response(2, 503));
+    expect(repeated()).to.deep.equal([false, true]);
+  });
+
   it('expire ten minutes after the last failed request', () => {
     first!.recordFailure(at(1), REFUSED);
     now += 9 * 60_000;

@@ -4,7 +4,10 @@ import { selectionServiceOf } from '../../../../src/control-plane/graph/nodes/ba
 import type { PlannedEvent } from '../../../../src/control-plane/planning/events.js';
 import { translate } from '../../../../src/control-plane/translation/translate.js';
 import { DRY_RUN_CONTROLS } from '../../../../src/controls/dry-run-controls.js';
-import type { KnownFailure } from '../../../../src/operations/diagnostics/backend-failures.js';
+import {
+  FAILURE_LIFETIME_MS,
+  type KnownFailure,
+} from '../../../../src/operations/diagnostics/backend-failures.js';
 import { Diagnostics, type Served } from '../../../../src/operations/diagnostics/diagnostics.js';
 import type { PairResponses } from '../../../../src/operations/diagnostics/error-shares.js';
 import { OutageEvents } from '../../../../src/operations/diagnostics/outage-events.js';
@@ -48,6 +51,17 @@ function service(id: string, pods: Pods, protocol = 'TCP'): readonly Manifest[] 
 const route = (id: string, rule = k8s.ruleTo('web')): Manifest =>
   k8s.httpRoute(id, EDGE, [rule], { hostnames: [`${id.replace('/', '.')}.test`] });
 const site = (pods: Pods): readonly Manifest[] => [route('shop/web'), ...service('shop/web', pods)];
+const withStandby = (pods: Pods): readonly Manifest[] => [
+  route('shop/web', {
+    backendRefs: [
+      { name: 'web', port: 80 },
+      { name: 'standby', port: 80, weight: 0 },
+    ],
+  }),
+  k8s.trafficPolicy('shop/web', 'web', { backends: { failover: { standbys: ['standby'] } } }),
+  ...service('shop/web', pods),
+  ...service('shop/standby', 'ready'),
+];
 
 const responses = (backend: string, requests: number, serverErrors: number): PairResponses => ({
   ...{ route: 'HTTPRoute/shop/web', backend, requests, serverErrors },
@@ -66,13 +80,14 @@ class Leader {
   failures: readonly KnownFailure[] = [];
   impaired: readonly UpstreamHealth[] = [];
   served: Served | undefined;
+  readonly diagnostics: Diagnostics;
 
   constructor() {
-    const diagnostics = new Diagnostics({
+    this.diagnostics = new Diagnostics({
       isStandalone: false,
       served: () => this.served,
       inputProblems: () => [],
-      failures: () => this.failures,
+      failures: () => this.failures.filter(({ atMs }) => this.clock.now() - atMs < FAILURE_LIFETIME_MS),
       impaired: () => this.impaired,
       responses: () => this.responses,
       tiers: () => [],
@@ -80,11 +95,18 @@ class Leader {
       now: () => this.clock.now(),
       controls: DRY_RUN_CONTROLS,
     });
-    void new OutageEvents(() => diagnostics.outages(), this, this.clock).run(this.ended.signal);
+    void new OutageEvents(() => this.diagnostics.outages(), this, this.clock).run(this.ended.signal);
   }
 
   recordOutage(event: PlannedEvent): boolean {
     return !this.isLimited && this.events.push(event) > 0;
+  }
+
+  /** Remembers a failure of the endpoint of the Service `web`. */
+  fail(failure: Partial<KnownFailure> = {}): void {
+    const backend = this.served!.configuration.upstreams.filter(({ key }) => key.includes('/web/'))[0]!.key;
+    const refused = { kind: 'connect', detail: 'refused', isRepeated: true } as const;
+    this.failures = [{ backend, endpoint: '10.1.0.1:8080', atMs: this.clock.now(), ...refused, ...failure }];
   }
 
   /** Serves the objects for a time, and returns the Events of that time. */
@@ -104,6 +126,8 @@ class Leader {
 describe('the Events of outages', () => {
   const DOWN = 'Warning NoEndpoints HTTPRoute web';
   const RESOLVED = 'Normal Resolved HTTPRoute web';
+  const ERRORS = 'Warning HighErrorRate HTTPRoute web';
+  const WEB = 'Service/shop/web/80';
   let leader: Leader;
 
   beforeEach(() => (leader = new Leader()));
@@ -160,7 +184,193 @@ describe('the Events of outages', () => {
     expect(leader.events[0]?.message).to.contain('scaled to zero');
     expect(await leader.serve(site('none'), 300)).to.deep.equal([]);
     expect(await leader.serve(site('unready'), 30)).to.deep.equal([]);
+    expect(await leader.serve(site('ready'), 60)).to.deep.equal([]);
+  });
+
+  it('give the first pod 30 s even if the scale to zero had no Event yet', async () => {
+    await leader.serve(site('ready'), 10);
+    expect(await leader.serve(site('none'), 5)).to.deep.equal([]);
+    expect(await leader.serve(site('unready'), 30)).to.deep.equal([]);
+    expect(await leader.wait(5)).to.deep.equal([DOWN]);
+  });
+
+  it('keep the Warning when an unready pod terminates, as on a lost node', async () => {
+    expect(await leader.serve(site('unready'), 60)).to.deep.equal([DOWN]);
+    for (const pods of ['terminating', 'none', 'unready'] as const)
+      expect(await leader.serve(site(pods), 300)).to.deep.equal([]);
     expect(await leader.serve(site('ready'), 60)).to.deep.equal([RESOLVED]);
+  });
+
+  it('report a recovery before the scale to zero that follows it', async () => {
+    await leader.serve(site('unready'), 60);
+    await leader.serve(site('ready'), 10);
+    expect(await leader.serve(site('none'), 60)).to.deep.equal([
+      RESOLVED,
+      'Normal NoEndpoints HTTPRoute web',
+    ]);
+  });
+
+  describe('of a route with two backends', () => {
+    const objects = (web: Pods, api: Pods, weight = 1) => [
+      route('shop/web', {
+        backendRefs: [
+          { name: 'web', port: 80, weight },
+          { name: 'api', port: 80 },
+        ],
+      }),
+      ...service('shop/web', web),
+      ...service('shop/api', api),
+    ];
+
+    it('report a short outage of one while the other is scaled to zero', async () => {
+      await leader.serve(objects('none', 'ready'), 60);
+      expect(await leader.serve(objects('none', 'unready'), 25)).to.deep.equal([DOWN]);
+      expect(leader.events[0]?.message).to.equal('No endpoint of Service shop/api:80 is ready');
+      expect(await leader.serve(objects('none', 'ready'), 300)).to.deep.equal([RESOLVED]);
+    });
+
+    it('name both, and are resolved when both have recovered', async () => {
+      await leader.serve(objects('unready', 'ready'), 60);
+      expect(await leader.serve(objects('unready', 'unready'), 10)).to.deep.equal([DOWN]);
+      expect(leader.events[0]?.message).to.contain('shop/api:80 and Service shop/web:80');
+      expect(await leader.serve(objects('ready', 'unready'), 60)).to.deep.equal([]);
+      expect(await leader.serve(objects('ready', 'ready'), 60)).to.deep.equal([RESOLVED]);
+    });
+
+    it('end the errors of one when it loses its weight, but not with successes of the other', async () => {
+      leader.responses = [responses(WEB, 100, 100)];
+      expect(await leader.serve(objects('ready', 'ready'), 60)).to.deep.equal([ERRORS]);
+      leader.responses = [responses('Service/shop/api/80', 100, 0)];
+      expect(await leader.wait(300)).to.deep.equal([]);
+      expect(await leader.serve(objects('ready', 'ready', 0), 5)).to.deep.equal([RESOLVED]);
+    });
+  });
+
+  describe('that traffic has revealed', () => {
+    const FAILING = 'Warning EndpointsFailing HTTPRoute web';
+    beforeEach(() => leader.serve(site('ready'), 10));
+
+    for (const backend of [WEB, ''])
+      it(`stay open while the errors of "${backend}" only thin out or stop`, async () => {
+        leader.responses = [responses(backend, 16, 16)];
+        expect(await leader.wait(10)).to.deep.equal([ERRORS]);
+        const abandoned = { ...responses(backend, 3, 0), responded: 0, unanswered: 3 };
+        for (const later of [[responses(backend, 3, 3)], [responses(backend, 4, 2)], [abandoned], []]) {
+          leader.responses = later;
+          expect(await leader.wait(300)).to.deep.equal([]);
+        }
+        leader.responses = [responses(backend, 1, 0)];
+        expect(await leader.wait(5)).to.deep.equal([RESOLVED]);
+      });
+
+    it('get a new Warning when the errors return after a pause', async () => {
+      for (let night = 0; night < 2; night++) {
+        leader.responses = [responses(WEB, 16, 16)];
+        expect(await leader.wait(60)).to.deep.equal([ERRORS]);
+        leader.responses = [];
+        expect(await leader.wait(300)).to.deep.equal([]);
+      }
+    });
+
+    it('need more than one failed request', async () => {
+      leader.fail({ kind: 'timeout', isRepeated: false });
+      expect(await leader.wait(900)).to.deep.equal([]);
+    });
+
+    it('end with a response, but not when the failure expires or the cache responds', async () => {
+      leader.fail();
+      expect(await leader.wait(900)).to.deep.equal([FAILING]);
+      leader.responses = [{ ...responses(WEB, 100, 0), responded: 0 }];
+      expect(await leader.wait(60)).to.deep.equal([]);
+      leader.responses = [responses(WEB, 1, 0)];
+      expect(await leader.wait(5)).to.deep.equal([RESOLVED]);
+    });
+
+    it('do not end when the failing endpoint becomes unready', async () => {
+      leader.responses = [responses(WEB, 1000, 2)];
+      leader.fail();
+      expect(await leader.wait(10)).to.deep.equal([FAILING]);
+      expect(await leader.serve(site('unready'), 45)).to.deep.equal([DOWN]);
+    });
+
+    it('end when a new endpoint replaces the failing one', async () => {
+      leader.fail();
+      await leader.wait(900);
+      const slice = k8s.endpointSlice('shop/web', 'web', [{ port: 8080 }], [{ addresses: ['10.1.0.2'] }]);
+      expect(await leader.serve([...site('ready').slice(0, -1), slice], 5)).to.deep.equal([RESOLVED]);
+    });
+
+    it('do not end with the time of an ejection', async () => {
+      const upstream = leader.served!.configuration.upstreams.at(0)!.key;
+      const out = [
+        { upstream, endpoint: '10.1.0.1:8080', inFlight: 0, ejections: 1, problem: 'errors', backInMs: 9 },
+      ];
+      leader.impaired = [{ upstream, endpoints: 1, out, isPanic: true }];
+      expect(await leader.wait(10)).to.include(FAILING);
+      leader.impaired = [];
+      expect(await leader.wait(300)).to.deep.equal([]);
+    });
+
+    it('keep a failover open when the failure expires', async () => {
+      await leader.serve(withStandby('ready'), 10);
+      leader.fail();
+      expect(await leader.wait(900)).to.deep.equal(['Warning FailingOver HTTPRoute web']);
+      leader.responses = [responses(WEB, 1, 0)];
+      expect(await leader.wait(5)).to.deep.equal([RESOLVED]);
+    });
+
+    it('include a backend that hangs, until it responds', async () => {
+      leader.responses = [{ ...responses(WEB, 10, 0), responded: 0, unanswered: 10 }];
+      expect(await leader.wait(10)).to.deep.equal([FAILING]);
+      leader.responses = [];
+      expect(await leader.wait(300)).to.deep.equal([]);
+      leader.responses = [responses(WEB, 1, 0)];
+      expect(await leader.wait(5)).to.deep.equal([RESOLVED]);
+    });
+
+    it('exclude the failures of the last pod of a scale to zero', async () => {
+      const last = [
+        { addresses: ['10.1.0.1'], conditions: { ready: false, serving: true, terminating: true } },
+      ];
+      const slice = k8s.endpointSlice('shop/web', 'web', [{ port: 8080 }], last);
+      leader.fail();
+      expect(await leader.serve([...site('ready').slice(0, -1), slice], 60)).to.deep.equal([]);
+    });
+  });
+
+  describe('of an authentication service', () => {
+    const backendRef = { name: 'auth', port: 80 };
+    const authentication = { service: { backendRef } };
+    const filters = [{ type: 'ExternalAuth', externalAuth: { protocol: 'HTTP', backendRef, http: {} } }];
+    const cases = {
+      'an ExternalAuth filter': [route('shop/web', { ...k8s.ruleTo('web'), filters })],
+      'a policy': [route('shop/web'), k8s.trafficPolicy('shop/login', 'web', { authentication })],
+    };
+
+    for (const [name, objects] of Object.entries(cases))
+      it(`reach the route of ${name}, which the problem names too`, async () => {
+        const all = (pods: Pods) => [
+          ...objects,
+          route('shop/open'),
+          ...service('shop/web', 'ready'),
+          ...service('shop/auth', pods),
+        ];
+        await leader.serve(all('ready'), 10);
+        expect(await leader.serve(all('unready'), 10)).to.deep.equal([DOWN]);
+        expect(leader.events[0]?.message).to.equal('No endpoint of Service shop/auth:80 is ready');
+        const problem = leader.diagnostics.problems().find(({ id }) => id === 'NoEndpoints');
+        expect(problem?.routes).to.deep.equal(['HTTPRoute/shop/web']);
+        expect(await leader.serve(all('ready'), 60)).to.deep.equal([RESOLVED]);
+      });
+
+    it('do not name the Service of a Gateway in another namespace', async () => {
+      const target = { group: 'gateway.networking.k8s.io', kind: 'Gateway', name: 'edge' };
+      const policy = k8s.trafficPolicy('infra/login', target, { authentication });
+      await leader.serve([...site('ready'), policy, ...service('infra/auth', 'unready')], 60);
+      expect(leader.events.map(({ message }) => message)).to.deep.equal([
+        'No endpoint of a backend in another namespace is ready',
+      ]);
+    });
   });
 
   it('warn if the first pod after a scale from zero stays unready', async () => {
@@ -198,19 +408,11 @@ describe('the Events of outages', () => {
     ['none', 'Normal'],
   ] as const)
     it(`report a failover as ${type} if the pods are "${pods}", and no missing endpoint`, async () => {
-      const backendRefs = [
-        { name: 'web', port: 80 },
-        { name: 'standby', port: 80, weight: 0 },
-      ];
-      const objects = (state: Pods) => [
-        route('shop/web', { backendRefs }),
-        k8s.trafficPolicy('shop/web', 'web', { backends: { failover: { standbys: ['standby'] } } }),
-        ...service('shop/web', state),
-        ...service('shop/standby', 'ready'),
-      ];
-      await leader.serve(objects('ready'), 10);
-      expect(await leader.serve(objects(pods), 60)).to.deep.equal([`${type} FailingOver HTTPRoute web`]);
-      expect(await leader.serve(objects('ready'), 60)).to.deep.equal([RESOLVED]);
+      await leader.serve(withStandby('ready'), 10);
+      expect(await leader.serve(withStandby(pods), 60)).to.deep.equal([`${type} FailingOver HTTPRoute web`]);
+      expect(await leader.serve(withStandby('ready'), 60)).to.deep.equal(
+        type === 'Warning' ? [RESOLVED] : [],
+      );
     });
 
   it('report a high share of errors once, although its counts change', async () => {
@@ -220,7 +422,7 @@ describe('the Events of outages', () => {
     expect(await leader.wait(10)).to.deep.equal(['Warning HighErrorRate HTTPRoute web']);
     leader.responses = [responses('Service/shop/web/80', 1000, 900)];
     expect(await leader.wait(60)).to.deep.equal([]);
-    leader.responses = [];
+    leader.responses = [responses(WEB, 1000, 10)];
     expect(await leader.wait(60)).to.deep.equal([RESOLVED]);
   });
 
@@ -243,15 +445,19 @@ describe('the Events of outages', () => {
     ]);
     for (const { message } of leader.events)
       expect(message).to.equal('All endpoints of Service shop/web:80 are failing');
+    leader.impaired = [];
+    expect(await leader.wait(60)).to.have.members([RESOLVED, 'Normal Resolved Service web']);
   });
 
-  it('report a TCPRoute whose only endpoint refuses connections', async () => {
+  it('report a TCPRoute whose only endpoint refuses connections, until a connection succeeds', async () => {
     const tcp = k8s.manifest('TCPRoute', 'shop/db', { parentRefs: [EDGE], rules: [k8s.ruleTo('web')] });
     await leader.serve([tcp, ...service('shop/web', 'ready')], 10);
-    const backend = leader.served!.configuration.upstreams.at(0)!.key;
-    const atMs = leader.clock.now();
-    leader.failures = [{ backend, endpoint: '10.1.0.1:8080', kind: 'connect', detail: 'refused', atMs }];
+    leader.fail();
     expect(await leader.wait(10)).to.deep.equal(['Warning EndpointsFailing TCPRoute db']);
+    leader.failures = [];
+    expect(await leader.wait(60)).to.deep.equal(['Normal Resolved TCPRoute db']);
+    leader.fail();
+    expect(await leader.wait(900)).to.deep.equal(['Warning EndpointsFailing TCPRoute db']);
   });
 
   it('do not name the backend of an Ingress that is in another namespace', async () => {
