@@ -73,11 +73,13 @@ export async function checkTailRows({ page, gateway, check, open, screenshot }: 
     await page.goBack();
     await until(async () => (await status.inputValue()) === '4xx');
   });
-  await check('the tail marks a restart of the gateway', async () => {
+  await check('after a restart of the gateway, the tail says from when it is complete', async () => {
     await shows(page, '.tail .badge', 'connected');
+    const note = page.locator('.tail p', { hasText: 'when the gateway started' });
+    const before = await note.innerText();
     await gateway.kill();
     await gateway.restart();
-    await shows(page, 'td.note', 'the connection to the gateway was lost');
+    await until(async () => (await note.innerText()) !== before, 100, 30_000);
   });
 }
 

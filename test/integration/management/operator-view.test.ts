@@ -274,7 +274,7 @@ describe('what an operator sees of a running gateway', function () {
         });
       });
       expect(line).to.include(
-        `/web/a;jsessionid=…?token=…&…  route=HTTPRoute/shop/web rule=main endpoint=127.0.0.1:${ports.origin}`,
+        `/web/a;jsessionid=…?token=…&…  route=HTTPRoute/shop/web rule=main backend=Service/shop/web/80 endpoint=127.0.0.1:${ports.origin}`,
       );
       expect(line)
         .to.match(/ 200 +[\d.]+m?s (kmiss|proxy-only) GET /)

@@ -11,15 +11,23 @@ describe('ResponseCounters', () => {
     await fc.assert(
       fc.property(fc.array(request, { size: 'medium' }), (requests) => {
         for (const row of [0, 1]) responses.clear(row);
-        for (const [row, status, ms] of requests) responses.count(row, status, ms);
+        for (const [row, status, ms] of requests) responses.count(row, status, ms, 10);
         for (const row of [0, 1]) {
           const statuses = requests.filter(([own]) => own === row).map(([, status]) => status);
           const exact = [...new Set(statuses)].slice(0, EXACT_STATUSES);
           const codes = Map.groupBy(statuses, (status) =>
             exact.includes(status) ? String(status) : `${String(Math.min(status, 599))[0]}xx`,
           );
-          const counts: ResponseCounts = { statuses: new Map(), durationSum: 0, durationBuckets: [] };
+          const counts: ResponseCounts = {
+            statuses: new Map(),
+            durationSum: 0,
+            durationBuckets: [],
+            sentBytes: 0,
+            cacheRequests: 0,
+            cacheHits: 0,
+          };
           responses.addTo(counts, row);
+          expect(counts.sentBytes).to.equal(10 * statuses.length);
           expect(counts.statuses).to.deep.equal(new Map([...codes].map(([code, all]) => [code, all.length])));
           expect(counts.durationBuckets.reduce((sum, count) => sum + count)).to.equal(statuses.length);
         }

@@ -34,8 +34,8 @@ describe('registerTraffic', () => {
       isSplit: () => false,
     };
     registerTraffic(registry, source);
-    for (const block of blocks) block.responses.count(0, 429, 20);
-    blocks[0]!.responses.count(2, 200, 20);
+    for (const block of blocks) block.responses.count(0, 429, 20, 0);
+    blocks[0]!.responses.count(2, 200, 20, 0);
     blocks[0]?.countRequest(3, 200, 2, { received: 10, sent: 100 });
     new TrafficCounters(blocks[1]?.memory).countRequest(3, 204, 30, { received: 1, sent: 20 });
     blocks[1]?.countRequest(3, 503, 30_000, { received: 1, sent: 20 });
