@@ -23,7 +23,10 @@ const INSTALLED_KINDS: ReadonlySet<Kind> = new Set(KINDS.map(({ kind }) => kind)
 
 /** Settings that replace those of the options. */
 export type Assumptions = Partial<
-  Pick<TranslationSettings, 'assumesOwnServices' | 'names' | 'healthChecks' | 'allowedLocalNetworks'>
+  Pick<
+    TranslationSettings,
+    'assumesOwnServices' | 'assumesEndpoints' | 'names' | 'healthChecks' | 'allowedLocalNetworks'
+  >
 >;
 
 export type SnapshotTranslator = (options: Options, cluster: ClusterSnapshot) => Translation;

@@ -7,6 +7,8 @@ export interface GraphSettings {
   readonly compilesAllFilters?: boolean;
   /** For `diff`: a Gateway with its own Service is served as it will be once the leader has written that Service. */
   readonly assumesOwnServices?: boolean;
+  /** For commands that read no EndpointSlices: a canary Ingress gets its share as if its Service had a ready endpoint. */
+  readonly assumesEndpoints?: boolean;
   /** Whether a leader writes the pool addresses to the status of Gateways, where all replicas read them. */
   readonly recordsAddresses?: boolean;
   /** Every pass assigns pool addresses anew. Files have no status, so a restart would undo what the process remembers. */

@@ -76,6 +76,8 @@ export interface ExpanderOptions extends SnippetSupport {
    * certificates. It also skips shared affinity and the access restrictions of other controllers.
    */
   readonly ignoresState?: boolean;
+  /** Every canary gets its share, even without a ready endpoint. */
+  readonly assumesEndpoints?: boolean;
 }
 
 /** Most changes of these kinds concern no Ingress, so an expansion remembers which objects it has read. */
@@ -128,8 +130,9 @@ export class IngressExpander {
     const hasConfigMaps = (nginxConfigMap ?? tcpServicesConfigMap ?? udpServicesConfigMap) !== undefined;
     if (cluster.Ingress.size === 0 && !hasConfigMaps) return { cluster, ...NO_INGRESSES };
     const claimed = this.#claimed.of(cluster, classProblems);
+    const { ignoresState = false, assumesEndpoints = false } = this.#options;
     const idle =
-      this.#options.ignoresState === true ? [] : this.#idleCanaries.of(claimed, cluster.EndpointSlice);
+      ignoresState || assumesEndpoints ? [] : this.#idleCanaries.of(claimed, cluster.EndpointSlice);
     const routedPorts = this.#routedPortsOf(claimed, cluster);
     const teams = this.#teamsOf(claimed, cluster);
     const inputs = [

@@ -13,7 +13,7 @@ import { IngressStatuses } from './ingress-statuses.js';
 import type { ServedIngress } from './served-ingress.js';
 import type { IngressSettings } from './settings.js';
 
-interface Settings extends Pick<GraphSettings, 'controllerName' | 'defaults' | 'names'> {
+interface Settings extends Pick<GraphSettings, 'controllerName' | 'defaults' | 'names' | 'assumesEndpoints'> {
   readonly ingress: IngressSettings;
   readonly defaultCertificate?: DefaultCertificate;
   readonly fallbackCertificate?: DefaultCertificate;
@@ -29,10 +29,8 @@ export class IngressTranslation {
   readonly #events = new Memo<PlannedStatuses['events']>();
   readonly #secrets: SecretsWithDefault;
 
-  constructor(
-    { ingress, controllerName, names, defaults, defaultCertificate, fallbackCertificate }: Settings,
-    libraries: Libraries,
-  ) {
+  constructor(settings: Settings, libraries: Libraries) {
+    const { ingress, controllerName, names, defaults, defaultCertificate, fallbackCertificate } = settings;
     const certificate = defaultCertificate ?? fallbackCertificate;
     const key = keyOfDefault(certificate);
     const certificates =
@@ -48,6 +46,7 @@ export class IngressTranslation {
       {
         controllerName,
         names,
+        assumesEndpoints: settings.assumesEndpoints === true,
         teams: new HostTeamsResolver({ controllerName, names, defaults }),
         regexProblem: (pattern) => libraries.regexProblem(pattern),
         geoDatabases: names.geoDatabases,

@@ -76,7 +76,11 @@ export function diffClusters(
   // The configuration file may allow filters. Assuming that it does not would hide every change to their rules.
   const isConfigured = [options.config, options.assumptions].some((source) => source !== undefined);
   const classDefaults = { ...settings.classDefaults, ...(!isConfigured && { filters: true }) };
-  const translateSnapshot = createSnapshotTranslator({ ...options.assumptions, assumesOwnServices: true });
+  const translateSnapshot = createSnapshotTranslator({
+    ...options.assumptions,
+    assumesOwnServices: true,
+    assumesEndpoints: true,
+  });
   const translate = (cluster: ClusterSnapshot) => {
     reportProgress('translating');
     const given = { cluster, options: { ...settings, classDefaults } };

@@ -32,7 +32,7 @@ export interface LiveCluster {
   readonly itemsOf: (kind: Kind) => readonly unknown[];
 }
 
-/** These do not affect how a request is routed, and EndpointSlices are the largest list. */
+/** EndpointSlices are the largest list, so the commands set `assumesEndpoints` instead. The other kinds affect no request. */
 const SKIPPED: ReadonlySet<Kind> = new Set(['EndpointSlice', 'CachePurge', 'TricksterQuery']);
 /** Helm's release records are large, and no route refers to them. */
 const SECRET_SELECTOR = '--field-selector=type!=helm.sh/release.v1';

@@ -247,6 +247,7 @@ export function translateLive(
   const settings = {
     ...translationSettings(isMounted ? { ...options, tls: {} } : options, 'cluster'),
     ...(isMounted && { defaultCertificate: fallbackCertificate() }),
+    assumesEndpoints: true,
   };
   const secretNamespaces = secretScope(kubernetes, namespace)?.(all.Namespace);
   const isSecretRead = (key: string): boolean => isSecretIn(secretNamespaces, key);

@@ -14,13 +14,23 @@ const metadata = (name: string, namespace = 'shop') => ({
   creationTimestamp: '2024-01-01T00:00:00Z',
 });
 const route = (name: string, backend: string) => k8s.httpRoute(`shop/${name}`, 'edge', [k8s.ruleTo(backend)]);
+const ingress = (name: string, annotations: Record<string, string> = {}) =>
+  k8s.ingress(
+    `shop/${name}`,
+    { rules: [k8s.ingressRule('old.test', name)] },
+    { annotations: k8s.nginxAnnotations(annotations) },
+  );
+const canary = (weight: number) => ingress('b', { canary: 'true', 'canary-weight': String(weight) });
 
 const LISTS: Readonly<Record<string, readonly object[]>> = {
   pods: [{ spec: { volumes: [{ secret: {} }, { configMap: { name: 'settings' } }] } }],
   configmaps: [
     {
       metadata: metadata('settings', 'gateway'),
-      data: { 'trickster-gateway.yaml': 'kubernetes: { gateway_class_controller_name: example.com/ours }' },
+      data: {
+        'trickster-gateway.yaml':
+          'kubernetes: { gateway_class_controller_name: example.com/ours, ingress: { controllers: [k8s.io/ingress-nginx] } }',
+      },
     },
   ],
   services: ['a', 'b'].map((name) => ({ metadata: metadata(name), spec: { ports: [{ port: 80 }] } })),
@@ -31,6 +41,8 @@ const LISTS: Readonly<Record<string, readonly object[]>> = {
       spec: { gatewayClassName: 'ours', listeners: [{ name: 'http', port: 80, protocol: 'HTTP' }] },
     },
   ],
+  ingressclasses: [k8s.ingressClass()],
+  ingresses: [ingress('a'), canary(10)],
   httproutes: [{ ...route('web', 'a'), metadata: metadata('web') }],
 };
 
@@ -72,6 +84,10 @@ describe('kubectl trickster diff', () => {
 
   it('lets an existing route win against a new one', async () => {
     expect(await diff(route('aaa', 'b'))).to.contain('No change found');
+  });
+
+  it('reports the weight of a canary Ingress, although it lists no EndpointSlices', async () => {
+    expect(await diff(canary(100))).to.match(/^BACKEND +http:\/\/old\.test/m);
   });
 
   it('names the kinds that the user may not list', async () => {

@@ -139,6 +139,17 @@ describe('validate --cluster', () => {
     expect(exitCode).to.equal(1);
   });
 
+  it('counts the backend of a canary Ingress as served, although it lists no EndpointSlices', async () => {
+    const annotations = k8s.nginxAnnotations({ canary: 'true', 'canary-weight': '10' });
+    const live = [
+      ingress('10.0.0.0/8'),
+      k8s.ingress('shop/next', { rules: [k8s.ingressRule('admin.test', 'next')] }, { annotations }),
+      k8s.service('shop/next'),
+      k8s.endpointSlice('shop/next-1', 'next', [{ port: 80 }], [{ addresses: ['10.0.0.1'] }]),
+    ];
+    expect((await validate(live, live)).text).to.contain('nothing would stop working');
+  });
+
   it('names an Ingress that would fail closed, with the annotation', async () => {
     const { text } = await validate([ingress('10.0.0.0/8')], [ingress('nowhere')]);
     expect(text, text).to.match(
