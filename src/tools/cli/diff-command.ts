@@ -1,6 +1,8 @@
 import { type Assumptions, createSnapshotTranslator } from '../../app/translation/translate-files.js';
 import { type ClusterSnapshot, EMPTY_CLUSTER } from '../../control-plane/apis/cluster-snapshot.js';
 import { formatProblem } from '../../control-plane/files/file-problem.js';
+import type { FilesState } from '../../control-plane/files/files-state.js';
+import { NO_OBJECT } from '../../control-plane/files/identify.js';
 import { readDocument } from '../../control-plane/files/read-document.js';
 import { readFiles, STANDARD_INPUT } from '../../control-plane/files/read-files.js';
 import { NEWEST } from '../../control-plane/files/tracked-object.js';
@@ -122,20 +124,38 @@ function unknownGrantsNote(namespace: string): Inconclusive {
 
 const NOTHING_SERVED = {
   subject: 'all traffic',
-  reason:
-    'neither input has a listener that is served; add the Gateway and its class with --common, or use --add-missing-resources',
+  reason: 'neither input has a listener that is served; add the Gateway and its class to the inputs',
 };
 
-/** A manifest that cannot be read would show as lost traffic, or hide a change. So it ends the comparison. */
 export function readObjects(
   paths: readonly string[],
   standardInput: Buffer | undefined,
   read = readDocument,
 ): ClusterSnapshot {
-  const { cluster, problems } = readFiles(paths, standardInput, read);
-  const errors = problems.filter(({ severity }) => severity === 'error');
+  return readValid(paths, standardInput, read).cluster;
+}
+
+/** The files of a live diff. A failed `kustomize build` prints nothing, which must not pass as no change. */
+export function readApplied(
+  paths: readonly string[],
+  standardInput: Buffer | undefined,
+  read = readDocument,
+): ClusterSnapshot {
+  const { cluster, files, problems } = readValid(paths, standardInput, read);
+  const hasObject = files
+    .values()
+    .some(({ objects, foreign }) => objects.length > 0 || foreign.some(({ kind }) => kind !== NO_OBJECT));
+  if (hasObject) return cluster;
+  const lines = [...problems.map(formatProblem), `No Kubernetes object found in ${paths.join(', ')}`];
+  throw new OperatorError('ERR_CONFIG_INVALID', lines.join('\n'));
+}
+
+/** A manifest that cannot be read would show as lost traffic, or hide a change. So it ends the comparison. */
+function readValid(...input: Parameters<typeof readFiles>): FilesState {
+  const state = readFiles(...input);
+  const errors = state.problems.filter(({ severity }) => severity === 'error');
   if (errors.length > 0) throw new OperatorError('ERR_CONFIG_INVALID', errors.map(formatProblem).join('\n'));
-  return cluster;
+  return state;
 }
 
 /** An inconclusive comparison counts as every kind of finding that it may hide. */

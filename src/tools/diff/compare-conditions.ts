@@ -32,14 +32,14 @@ export function compareConditions(before: StatusPlan, after: StatusPlan, finding
   for (const { object } of [...after].filter(lacksAddress))
     findings.addInconclusive(
       `Gateway ${object.namespace}/${object.name}`,
-      'the Gateway gets no address from these manifests, so its traffic was not compared; add its AddressPool with --common, or run validate',
+      'the Gateway gets no address from these manifests, so its traffic was not compared; add its AddressPool to the inputs, or run validate',
     );
   if (unresolved.size === 0) return;
   const names = [...unresolved].slice(0, MAX_NAMED).join(', ');
   const more = unresolved.size > MAX_NAMED ? ` and ${unresolved.size - MAX_NAMED} more` : '';
   findings.addInconclusive(
     names + more,
-    'references are unresolved in both inputs, so the traffic that depends on them was not compared; add the missing objects with --common',
+    'references are unresolved in both inputs, so the traffic that depends on them was not compared; add the missing objects to the inputs',
   );
 }
 

@@ -1,5 +1,5 @@
 import { overlay } from '../../diff/apply-objects.js';
-import { diffClusters, type DiffOptions, readObjects } from '../diff-command.js';
+import { diffClusters, type DiffOptions, readApplied } from '../diff-command.js';
 import type { Report } from '../validate-command.js';
 import type { Kubectl } from './kubectl.js';
 import { readInstallation, readLiveCluster } from './live-cluster.js';
@@ -11,7 +11,7 @@ export async function diffLive(
   paths: readonly string[],
   flags: DiffOptions & PodFlags,
 ): Promise<Report> {
-  const applied = readObjects(paths, flags.standardInput);
+  const applied = readApplied(paths, flags.standardInput);
   const { cluster, forbidden } = await readLiveCluster(kubectl);
   const { options: settings } = await readInstallation(kubectl, cluster, flags);
   const notes = forbidden.map((kind) => ({

@@ -68,11 +68,11 @@ const kubectl = {
   },
 };
 
-async function diff(object: object): Promise<string> {
+async function diff(input: object | string): Promise<string> {
   const flags = {
     gatewayNamespace: 'gateway',
     selector: 'a=b',
-    standardInput: Buffer.from(k8s.yamlOf([object])),
+    standardInput: Buffer.from(typeof input === 'string' ? input : k8s.yamlOf([input])),
   };
   return (await diffLive(kubectl, ['-'], flags)).text;
 }
@@ -88,6 +88,12 @@ describe('kubectl trickster diff', () => {
 
   it('reports the weight of a canary Ingress, although it lists no EndpointSlices', async () => {
     expect(await diff(canary(100))).to.match(/^BACKEND +http:\/\/old\.test/m);
+  });
+
+  it('refuses input without any object, but accepts objects that the gateway does not read', async () => {
+    for (const text of ['', '# nothing\n', 'a: ['])
+      expect(await diff(text).catch(String)).to.contain('No Kubernetes object found in -');
+    expect(await diff(k8s.manifest('Deployment apps/v1', 'shop/web', {}))).to.contain('No change found');
   });
 
   it('names the kinds that the user may not list', async () => {

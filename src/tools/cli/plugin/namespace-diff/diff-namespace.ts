@@ -15,7 +15,7 @@ import {
 import { OperatorError } from '../../../../shared/util/errors.js';
 import { overlay } from '../../../diff/apply-objects.js';
 import type { Inconclusive } from '../../../diff/finding.js';
-import { diffClusters, type DiffOptions, readObjects } from '../../diff-command.js';
+import { diffClusters, type DiffOptions, readApplied } from '../../diff-command.js';
 import type { Report } from '../../validate-command.js';
 import type { Kubectl } from '../kubectl.js';
 import { readLiveCluster } from '../live-cluster.js';
@@ -40,7 +40,7 @@ export async function diffNamespace(
   flags: DiffOptions & { readonly namespace: string },
 ): Promise<Report> {
   const { namespace } = flags;
-  const files = readObjects(paths, flags.standardInput, (text, keeps) =>
+  const files = readApplied(paths, flags.standardInput, (text, keeps) =>
     readDocument(text, keeps, namespace),
   );
   const applied = objectsIn(namespace, files);
