@@ -130,9 +130,7 @@ export class IngressExpander {
     const hasConfigMaps = (nginxConfigMap ?? tcpServicesConfigMap ?? udpServicesConfigMap) !== undefined;
     if (cluster.Ingress.size === 0 && !hasConfigMaps) return { cluster, ...NO_INGRESSES };
     const claimed = this.#claimed.of(cluster, classProblems);
-    const { ignoresState = false, assumesEndpoints = false } = this.#options;
-    const idle =
-      ignoresState || assumesEndpoints ? [] : this.#idleCanaries.of(claimed, cluster.EndpointSlice);
+    const idle = this.#idleCanariesOf(claimed, cluster);
     const routedPorts = this.#routedPortsOf(claimed, cluster);
     const teams = this.#teamsOf(claimed, cluster);
     const inputs = [
@@ -166,6 +164,13 @@ export class IngressExpander {
   }
 
   /** Empty for `migrate`, which handles BackendConfigs itself. */
+  #idleCanariesOf(claimed: readonly ClaimedIngress[], { EndpointSlice }: ClusterSnapshot): readonly string[] {
+    const { ignoresState, assumesEndpoints } = this.#options;
+    return ignoresState === true || assumesEndpoints === true
+      ? []
+      : this.#idleCanaries.of(claimed, EndpointSlice);
+  }
+
   #backendConfigsOf({ foreignPolicies = [] }: ClusterSnapshot): readonly ForeignPolicy[] {
     return this.#options.ignoresState === true ? [] : foreignPolicies.filter(isBackendConfig);
   }
