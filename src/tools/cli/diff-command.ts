@@ -94,10 +94,7 @@ export function diffClusters(
       ? [translate(withDefaultAge(before, NEWEST)), translate(withDefaultAge(after, NEWEST))]
       : [translate(before), translate(withAges(after, before, new Date().toISOString()))];
   reportProgress('comparing');
-  const diff = diffTranslations(
-    { ...old, services: before.Service },
-    { ...changed, services: after.Service },
-  );
+  const diff = diffTranslations({ ...old, cluster: before }, { ...changed, cluster: after });
   const isNothingServed = old.configuration.listeners.length + changed.configuration.listeners.length === 0;
   const unknown = [
     ...namespacesWithUnknownGrants(old, before),

@@ -89,13 +89,13 @@ function exposuresOf(plan: StatusPlan): ReadonlyMap<string, readonly Exposure[]>
   return exposures;
 }
 
-/** A translation with the Services of its input, whose selectors decide where requests will go. */
-type Version = Translation & { readonly services: ClusterSnapshot['Service'] };
+/** A translation with its input. The selectors of Services decide where requests will go. */
+type Version = Translation & { readonly cluster: ClusterSnapshot };
 
 export function diffTranslations(before: Version, after: Version): Diff {
   const sides = [
-    new Side(before.configuration, before.services),
-    new Side(after.configuration, after.services),
+    new Side(before.configuration, before.cluster.Service, before.cluster.ListenerSet),
+    new Side(after.configuration, after.cluster.Service, after.cluster.ListenerSet),
   ] as const;
   const findings = new FindingSet();
   for (const name of new Set(sides.flatMap(({ sockets }) => [...sockets.keys()])))

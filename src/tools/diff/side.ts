@@ -1,5 +1,6 @@
-import { withoutSection } from '../../shared/formats/object-keys.js';
+import { parseObjectKey } from '../../shared/formats/object-keys.js';
 import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
+import { GATEWAY_NAMESPACE, isImplied, shownName } from '../../control-plane/apis/ingress/implied-names.js';
 import { headersFilteredBy } from '../../controls/filter/config.js';
 import { headersRewrittenBy } from '../../controls/request-rewriter/config.js';
 import {
@@ -30,7 +31,11 @@ export class Side {
   readonly #routes: ReadonlyMap<string, HttpRoute>;
   readonly #controls: ReadonlyMap<string, AccessControl>;
 
-  constructor(translated: ProxyConfiguration, services: ClusterSnapshot['Service']) {
+  constructor(
+    translated: ProxyConfiguration,
+    services: ClusterSnapshot['Service'],
+    sets: ClusterSnapshot['ListenerSet'] = new Map(),
+  ) {
     // Translation shares equal rules between routes, but each route has its own cache entries.
     const routes = [...translated.routes].map((one) => ({
       ...one,
@@ -42,7 +47,7 @@ export class Side {
     this.#routes = sections.routes;
     this.#controls = new Map(configuration.accessControls.map((control) => [control.key, control] as const));
     this.behaviors = new Behaviors(configuration, services);
-    this.sockets = new Map([...tables.listeners()].map((table) => [socketName(table.listener), table]));
+    this.sockets = new Map([...tables.listeners()].map((table) => [socketName(table.listener, sets), table]));
     this.chains = new Map(configuration.certificates.map(({ key, chain }) => [key, chain]));
   }
 
@@ -89,7 +94,19 @@ function pathKey({ source: { match } }: Candidate<HttpRule>): string {
 }
 
 /** Behind a Service of its own, a Gateway's port in the pod is arbitrary, and the Gateway stands for the address. */
-function socketName({ protocol, address, port, publicPort, servers }: Listener): string {
-  const owner = withoutSection(servers[0]?.listeners[0] ?? '');
-  return publicPort === undefined ? `${protocol} ${address} ${port}` : `${protocol} ${owner} ${publicPort}`;
+function socketName(
+  { protocol, address, port, publicPort, servers }: Listener,
+  sets: ClusterSnapshot['ListenerSet'],
+): string {
+  if (publicPort === undefined) return `${protocol} ${address} ${port}`;
+  // The server for unknown TLS server names has no listener.
+  const [listener = ''] = servers.flatMap(({ listeners }) => listeners);
+  return `${protocol} ${gatewayOf(listener, sets)} ${publicPort}`;
+}
+
+function gatewayOf(listener: string, sets: ClusterSnapshot['ListenerSet']): string {
+  const { kind, namespace, name } = parseObjectKey(listener);
+  if (isImplied({ namespace, name })) return `${GATEWAY_NAMESPACE}/${shownName(name)}`;
+  const parent = kind === 'ListenerSet' ? sets.get(`${namespace}/${name}`)?.spec.parentRef : undefined;
+  return `${parent?.namespace ?? namespace}/${parent?.name ?? name}`;
 }

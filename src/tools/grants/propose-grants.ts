@@ -31,7 +31,8 @@ export interface Proposal {
 }
 
 export function proposeGrants(cluster: ClusterSnapshot, translate: Translate): Proposal {
-  const sideOf = ({ configuration }: Translation): Side => new Side(configuration, cluster.Service);
+  const sideOf = ({ configuration }: Translation): Side =>
+    new Side(configuration, cluster.Service, cluster.ListenerSet);
   const blocking = (annotationOf: (namespace: string) => string): Translation =>
     translate(inBlockMode(cluster, annotationOf), true);
   const now = sideOf(translate(cluster, false));
