@@ -177,7 +177,7 @@ function readValue(
   readObject(inNamespace(value, builder.namespace), lineOf, builder);
 }
 
-/** A kind without namespaces loses it again in `completed`. */
+/** Sets the namespace for every kind. `completed` removes it from cluster-scoped objects. */
 function inNamespace(raw: RawObject, namespace: string | undefined): RawObject {
   const { metadata } = raw;
   if (namespace === undefined || !isRecord(metadata)) return raw;

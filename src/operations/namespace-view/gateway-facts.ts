@@ -20,10 +20,12 @@ export interface GatewayFacts {
   readonly parents: readonly SharedParent[];
   readonly classes: readonly SharedClass[];
   readonly settings: SharedSettings;
-  /** The labels of the `ServedHost`s that the namespace serves now, and shares with no other. */
-  readonly exclusiveHosts: readonly string[];
+  /** The number of the namespace's routes on each `hostname:port` that it serves alone. */
+  readonly exclusiveHosts: Readonly<Record<string, number>>;
   /** Whether the namespace also has routes on other hosts. Their names can be those of another namespace. */
   readonly hasOtherHosts: boolean;
+  /** The API groups of other implementations that have policies in the namespace, or without a namespace. */
+  readonly foreignGroups: readonly string[];
   /** What affects the namespace's traffic, but is not in this response. */
   readonly withheld: readonly Withheld[];
 }

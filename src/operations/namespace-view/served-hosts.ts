@@ -1,51 +1,123 @@
-import { GATEWAY_NAMESPACE } from '../../control-plane/apis/ingress/implied-names.js';
-import { isInNamespace } from '../../shared/formats/object-keys.js';
+/** Where the routes of a namespace are served, and whether other namespaces can affect that. */
+import { GATEWAY_NAMESPACE, isImplied } from '../../control-plane/apis/ingress/implied-names.js';
+import { grantsOf, GrantTable, lookupIn } from '../../control-plane/graph/host-grants/grant-table.js';
+import { coversHostname, hostnameChain } from '../../control-plane/graph/references/hostname.js';
+import {
+  isInNamespace,
+  parseObjectKey,
+  splitRouteKey,
+  withoutSection,
+} from '../../shared/formats/object-keys.js';
 import type { VirtualHost } from '../../shared/ir/http.js';
-import type { Server } from '../../shared/ir/listener.js';
+import type { Listener, Server } from '../../shared/ir/listener.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
-import { listenerName } from '../diagnostics/object-ids.js';
+import type { Served } from '../diagnostics/diagnostics.js';
+import type { GatewayFacts } from './gateway-facts.js';
 
-/** A hostname at one listener, with routes of a namespace. */
-export interface ServedHost {
-  /** `shop.example.com:443 at Gateway infra/edge, listener https`. The gateway and the plugin compare it. */
-  readonly label: string;
-  /** `''` for any. */
-  readonly hostname: string;
-  readonly port: number;
-  /** `Gateway/infra/edge/https` */
-  readonly listener: string;
-  /** The keys of the namespace's routes. */
-  readonly routes: readonly string[];
-  /** Another namespace has routes, granted paths or listener filters there. */
-  readonly isShared: boolean;
+/** One route on one hostname and port of one Gateway. */
+export interface ServedRoute {
+  /** `shop.example.com:443` */
+  readonly host: string;
+  /** `HTTPRoute/shop/cart` */
+  readonly route: string;
+  /** `Gateway/infra/edge` */
+  readonly gateway: string;
 }
 
-export function servedHosts(namespace: string, configuration: ProxyConfiguration): readonly ServedHost[] {
-  const virtualHosts = new Map(configuration.virtualHosts.map((host) => [host.key, host] as const));
-  const isOwn = (key: string): boolean => isInNamespace(key, namespace);
-  // The objects that stand for a class of Ingresses belong to no team.
-  const isForeign = (key: string): boolean => !isOwn(key) && !isInNamespace(key, GATEWAY_NAMESPACE);
-  const hostsOf = ({ hostname, application }: Server): readonly Omit<VirtualHost, 'key'>[] =>
-    application.type === 'http'
-      ? application.virtualHosts.flatMap((key) => virtualHosts.get(key) ?? [])
-      : [{ hostname, routes: [application.route ?? ''] }];
-  return configuration.listeners.flatMap(({ port, publicPort = port, servers }) =>
-    servers.flatMap((server) =>
-      hostsOf(server)
-        .filter(({ routes }) => routes.some(isOwn))
-        .flatMap(({ hostname, routes, grantedPaths, listenerFilters }) =>
-          server.listeners.map((listener) => ({
-            label: `${hostname || '*'}:${publicPort} at ${listenerName(listener)}`,
-            hostname,
-            port: publicPort,
-            listener,
-            routes: routes.filter(isOwn),
-            isShared:
-              routes.some(isForeign) ||
-              grantedPaths !== undefined ||
-              (listenerFilters !== undefined && server.listeners.some(isForeign)),
-          })),
-        ),
+type Host = Omit<VirtualHost, 'key'> & { readonly server: Server; readonly socket: Listener };
+
+export function servedRoutes(namespace: string, configuration: ProxyConfiguration): readonly ServedRoute[] {
+  return hostsOf(configuration).flatMap((host) => routesOn(host, namespace));
+}
+
+/** By host. The plugin compares its own counts with the gateway's, to find routes that only one of them serves. */
+export function countRoutes(routes: readonly ServedRoute[]): GatewayFacts['exclusiveHosts'] {
+  return Object.fromEntries(
+    Array.from(
+      Map.groupBy(routes, ({ host }) => host),
+      ([host, all]) => [host, new Set(all.map(({ route, gateway }) => `${route} ${gateway}`)).size],
     ),
   );
+}
+
+/**
+ * Names only the hosts that the namespace serves alone, because the name of any other host can come from another namespace.
+ *
+ * @param admitting the keys of the listeners in other namespaces that admit the namespace
+ */
+export function exclusiveHosts(
+  namespace: string,
+  { cluster, configuration }: Served,
+  admitting: ReadonlySet<string>,
+): Pick<GatewayFacts, 'exclusiveHosts' | 'hasOtherHosts'> {
+  // The objects that stand for a class of Ingresses belong to no team.
+  const isForeign = (key: string): boolean =>
+    !isInNamespace(key, namespace) && !isInNamespace(key, GATEWAY_NAMESPACE);
+  const isClosed = ({ listeners }: Server): boolean =>
+    listeners.every((key) => isForeign(key) && !admitting.has(key));
+  const hosts = hostsOf(configuration);
+  const servers = new Map(
+    configuration.listeners.flatMap((socket) =>
+      socket.servers.map((one) => [`${socket.key} ${one.hostname}`, one] as const),
+    ),
+  );
+  const ofOthers = new Set([
+    ...[...servers].filter(([, server]) => isClosed(server)).map(([key]) => key),
+    ...hosts
+      .filter(({ routes, listenerFilters }) =>
+        [...routes, ...(listenerFilters?.listener.split(',') ?? [])].some(isForeign),
+      )
+      .map(({ socket, hostname }) => `${socket.key} ${hostname}`),
+  ]);
+  const grants = lookupIn(new GrantTable().of(cluster));
+  const isAlone = ({ socket, hostname, routes }: Host): boolean => {
+    const chain = hostnameChain(hostname);
+    // The most specific listener gets the requests, even without a route for the host.
+    const [closest] = chain.flatMap((name) => servers.get(`${socket.key} ${name}`) ?? []);
+    if (!closest || isClosed(closest)) return false;
+    // A wildcard can refuse a new route below it, unless it covers the route's whole listener. See `refusalByWildcard`.
+    const listener = routes.some((key) => isImplied(parseObjectKey(key))) ? '' : closest.hostname;
+    const rivals = [hostname, ...chain.filter((name) => name !== '' && !coversHostname(name, listener))];
+    return (
+      !rivals.some((name) => ofOthers.has(`${socket.key} ${name}`)) &&
+      grantsOf(hostname, grants).every(({ namespaces }) => namespaces.every((one) => one === namespace))
+    );
+  };
+  const own = hosts.filter(({ routes }) => routes.some((key) => isInNamespace(key, namespace)));
+  const shared = new Set(own.filter((host) => !isAlone(host)).map(nameOf));
+  const exclusive = own.filter((host) => !shared.has(nameOf(host)));
+  return {
+    exclusiveHosts: countRoutes(exclusive.flatMap((host) => routesOn(host, namespace))),
+    hasOtherHosts: shared.size > 0,
+  };
+}
+
+function hostsOf({ listeners, virtualHosts }: ProxyConfiguration): readonly Host[] {
+  const byKey = new Map(virtualHosts.map((host) => [host.key, host] as const));
+  return listeners.flatMap((socket) =>
+    socket.servers.flatMap((server) => {
+      const { hostname, application } = server;
+      const hosts =
+        application.type === 'http'
+          ? application.virtualHosts.flatMap((key) => byKey.get(key) ?? [])
+          : [{ hostname, routes: application.route === undefined ? [] : [application.route] }];
+      return hosts.map((host) => ({ ...host, server, socket }));
+    }),
+  );
+}
+
+function nameOf({ hostname, socket }: Host): string {
+  return `${hostname || '*'}:${socket.publicPort ?? socket.port}`;
+}
+
+function routesOn(host: Host, namespace: string): readonly ServedRoute[] {
+  return host.routes
+    .filter((key) => isInNamespace(key, namespace))
+    .map(splitRouteKey)
+    .map(({ route, gateway }) => ({
+      host: nameOf(host),
+      route,
+      // The key of a TCP, TLS or UDP route has no Gateway.
+      gateway: withoutSection(gateway || (host.server.listeners[0] ?? '')),
+    }));
 }

@@ -3,19 +3,20 @@
  * options. Of everything else that affects its traffic, it learns only that there is something.
  */
 import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
-import { ROUTE_KINDS } from '../../control-plane/apis/gap-scope.js';
+import { groupOfVersion, WITHOUT_KONG } from '../../control-plane/apis/foreign-policy.js';
 import type { Gateway } from '../../control-plane/apis/gateway/gateway.js';
 import type { ListenerSet } from '../../control-plane/apis/gateway/listener-set.js';
 import type { Listener } from '../../control-plane/apis/gateway/listener.js';
 import { defaultClassOf } from '../../control-plane/apis/ingress/ingress-class.js';
-import { GATEWAY_NAMESPACE } from '../../control-plane/apis/ingress/implied-names.js';
 import { HOSTS_ANNOTATION } from '../../control-plane/graph/host-grants/grant-annotation.js';
 import { allowsNamespace } from '../../control-plane/graph/nodes/attachment.js';
 import type { ListenerNode } from '../../control-plane/graph/nodes/listener-node.js';
+import { readFlag } from '../../control-plane/ingress/annotations/annotation-reader.js';
+import { nginxDefaults, type NginxDefaults } from '../../control-plane/ingress/nginx-defaults.js';
 import { secretScope } from '../../control-plane/secrets/secret-scope.js';
 import { configuredNames } from '../../options/configured-names.js';
 import type { Options } from '../../options/schema.js';
-import { describeObjectKey, isInNamespace, parseObjectKey } from '../../shared/formats/object-keys.js';
+import { describeObjectKey, parseObjectKey } from '../../shared/formats/object-keys.js';
 import type { Served } from '../diagnostics/diagnostics.js';
 import type {
   FactsRequest,
@@ -25,7 +26,7 @@ import type {
   SharedSettings,
   Withheld,
 } from './gateway-facts.js';
-import { servedHosts } from './served-hosts.js';
+import { exclusiveHosts } from './served-hosts.js';
 
 type ParameterValues = Readonly<Record<string, string>>;
 
@@ -63,9 +64,10 @@ interface Disclosed<T> {
 export function sharedFacts(
   namespace: string,
   request: FactsRequest,
-  { cluster, configuration }: Served,
+  served: Served,
   options: Options,
 ): GatewayFacts {
+  const { cluster } = served;
   const scope = { namespace, cluster, options };
   const parents = request.parents.flatMap((key) => parentOf(key, scope) ?? []);
   const classKeys = new Set([
@@ -75,6 +77,12 @@ export function sharedFacts(
   const classes = [...classKeys].flatMap((key) => classOf(key, scope) ?? []);
   const { labels = {}, annotations } = cluster.Namespace.get(namespace)?.metadata ?? {};
   const shared = parents.map((one) => one.shared);
+  const admitting = shared.flatMap((one) =>
+    one.listeners.map(({ name }) => `${one.kind}/${one.namespace}/${one.name}/${name}`),
+  );
+  const foreign = (cluster.foreignPolicies ?? []).filter(
+    (one) => one !== WITHOUT_KONG && [namespace, ''].includes(one.metadata.namespace),
+  );
   return {
     labels,
     grants: annotations?.[HOSTS_ANNOTATION] ?? '',
@@ -82,12 +90,19 @@ export function sharedFacts(
     parents: shared,
     classes: classes.map((one) => one.shared),
     settings: settingsOf(options),
-    ...hostsOf(configuration, shared, scope),
+    ...exclusiveHosts(namespace, served, new Set(admitting)),
+    foreignGroups: [...new Set(foreign.map(({ apiVersion }) => groupOfVersion(apiVersion)))].sort(),
     withheld: [
       ...withheldOf(parents, ({ kind, namespace: owner, name }) => `${kind}/${owner}/${name}`),
       ...withheldOf(classes, ({ kind, name }) => `${kind}/${name}`),
-      ...(isUsedByInstallation(scope)
-        ? [{ subject: `namespace ${namespace}`, reason: "the gateway's own configuration uses its objects" }]
+      ...(isUsedByOthers(scope)
+        ? [
+            {
+              subject: `namespace ${namespace}`,
+              reason:
+                "the gateway's configuration or another namespace uses its objects, and that traffic was not compared",
+            },
+          ]
         : []),
     ],
   };
@@ -201,7 +216,8 @@ function ingressClassOf(requested: string, scope: Scope): Disclosed<SharedClass>
   const spec = scope.cluster.IngressClass.get(name)?.spec ?? implied;
   if (!spec || ![controllerName, ...ingress.controllers].includes(spec.controller)) return undefined;
   const { shared: parameters, isPartial } = parametersOf(spec.parameters, scope);
-  const others = [ingress.nginxConfigMap, ingress.defaultBackendService, tls.defaultCertificate];
+  const others = [ingress.defaultBackendService, tls.defaultCertificate];
+  const nginx = ingress.nginxConfigMap === undefined ? {} : nginxSettingsOf(scope);
   return {
     shared: {
       kind: 'IngressClass',
@@ -210,7 +226,8 @@ function ingressClassOf(requested: string, scope: Scope): Disclosed<SharedClass>
       isDefault: name === defaultName,
       parameters,
     },
-    isPartial: isPartial || others.some((setting) => setting !== undefined),
+    isPartial:
+      isPartial || !nginx || Object.keys(nginx).length > 0 || others.some((setting) => setting !== undefined),
   };
 }
 
@@ -268,72 +285,33 @@ function settingsOf(options: Options): SharedSettings {
   };
 }
 
-/** Only the hostnames and listeners that the namespace already knows are named. */
-function hostsOf(
-  configuration: Served['configuration'],
-  parents: readonly SharedParent[],
-  scope: Scope,
-): Pick<GatewayFacts, 'exclusiveHosts' | 'hasOtherHosts'> {
-  const { namespace, cluster } = scope;
-  const grants = cluster.Namespace.get(namespace)?.metadata.annotations?.[HOSTS_ANNOTATION] ?? '';
-  const hostnames = new Set([
-    '',
-    ...grants.split(/[\s,]+/),
-    ...ownHostnames(scope),
-    ...parents.flatMap(({ listeners }) => listeners.map(({ hostname }) => hostname)),
-  ]);
-  const sharedListeners = new Set(
-    parents.flatMap((one) =>
-      one.listeners.map(({ name }) => `${one.kind}/${one.namespace}/${one.name}/${name}`),
-    ),
-  );
-  const isKnown = (listener: string): boolean =>
-    sharedListeners.has(listener) ||
-    [namespace, GATEWAY_NAMESPACE].some((one) => isInNamespace(listener, one));
-  const hosts = servedHosts(namespace, configuration);
-  const exclusive = hosts.filter(
-    ({ hostname, listener, isShared }) => !isShared && hostnames.has(hostname) && isKnown(listener),
-  );
-  // Gateways on one address share a host, so it is listed for their listeners too.
-  const named = new Set(exclusive.map(({ hostname, port }) => `${hostname}:${port}`));
-  return {
-    exclusiveHosts: [...new Set(exclusive.map(({ label }) => label))].sort(),
-    hasOtherHosts: hosts.some(
-      ({ hostname, port, isShared }) => isShared || !named.has(`${hostname}:${port}`),
-    ),
-  };
+/** The keys of the ingress-nginx ConfigMap that have an effect. Undefined without that ConfigMap. */
+function nginxSettingsOf({ cluster, options }: Scope): NginxDefaults['values'] {
+  return nginxDefaults(options.kubernetes.ingress.nginxConfigMap ?? '', cluster.ConfigMap).values;
 }
 
-function ownHostnames({ namespace, cluster }: Scope): readonly (string | undefined)[] {
-  const own = <T>(objects: ReadonlyMap<string, T>): readonly T[] =>
-    [...objects].flatMap(([key, object]) => (key.startsWith(`${namespace}/`) ? [object] : []));
-  return [
-    ...ROUTE_KINDS.flatMap((kind) => own<{ readonly spec: object }>(cluster[kind])).flatMap(({ spec }) =>
-      'hostnames' in spec && Array.isArray(spec.hostnames) ? spec.hostnames.map(String) : [],
-    ),
-    ...[...own(cluster.Gateway), ...own(cluster.ListenerSet)].flatMap(({ spec }) =>
-      spec.listeners.map(({ hostname }) => hostname),
-    ),
-    ...own(cluster.Ingress).flatMap(({ spec }) => spec.rules?.map(({ host }) => host) ?? []),
+/** Finds the references that need no ReferenceGrant. A change of their target affects the traffic of other namespaces. */
+function isUsedByOthers(scope: Scope): boolean {
+  const { namespace, cluster, options } = scope;
+  const { sharedServices, ownService, ingress } = options.kubernetes;
+  const certificate = options.tls.defaultCertificate;
+  const configMaps = [
+    ...[ingress.nginxConfigMap, ingress.tcpServicesConfigMap, ingress.udpServicesConfigMap],
+    ...[
+      ...[...cluster.GatewayClass.values()].map(({ spec }) => spec.parametersRef),
+      ...[...cluster.IngressClass.values()].map(({ spec }) => spec.parameters),
+    ].map((ref) => ref && `${ref.namespace ?? ''}/${ref.name}`),
   ];
-}
-
-/** A change of such an object affects the traffic of other namespaces, without a ReferenceGrant. */
-function isUsedByInstallation({ namespace, cluster, options }: Scope): boolean {
-  const { sharedServices, ingress } = options.kubernetes;
-  const { nginxConfigMap, defaultBackendService, tcpServicesConfigMap, udpServicesConfigMap } = ingress;
-  const keys = [
-    ...sharedServices,
-    nginxConfigMap,
-    defaultBackendService,
-    tcpServicesConfigMap,
-    udpServicesConfigMap,
+  const isOpen = readFlag(nginxSettingsOf(scope)?.['allow-cross-namespace-resources'] ?? '') === true;
+  const texts = [
+    ...[...sharedServices, ownService, ingress.defaultBackendService, ...configMaps],
+    certificate && 'secret' in certificate ? certificate.secret : undefined,
+    ...configMaps.flatMap((key) => Object.values(cluster.ConfigMap.get(key ?? '')?.data ?? {})),
+    ...(isOpen ? [...cluster.Ingress.values()] : [])
+      .filter(({ metadata }) => metadata.namespace !== namespace)
+      .flatMap(({ metadata }) => Object.values(metadata.annotations ?? {})),
   ];
-  const refs = [
-    ...[...cluster.GatewayClass.values()].map(({ spec }) => spec.parametersRef),
-    ...[...cluster.IngressClass.values()].map(({ spec }) => spec.parameters),
-  ];
-  return (
-    keys.some((key) => key?.startsWith(`${namespace}/`)) || refs.some((ref) => ref?.namespace === namespace)
-  );
+  // `shop/users`, or the host of a Service, as in `http://login.shop/` and `login.shop.svc`.
+  const reference = new RegExp(String.raw`^\s*${namespace}/|\.${namespace}(?:\.svc|(?![\w.-]))`, 'i');
+  return texts.some((text) => reference.test(text ?? ''));
 }

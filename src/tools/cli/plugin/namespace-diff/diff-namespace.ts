@@ -4,9 +4,12 @@ import {
   type ObjectMaps,
   withForeignPolicies,
 } from '../../../../control-plane/apis/cluster-snapshot.js';
+import { FOREIGN_POLICY_RESOURCES } from '../../../../control-plane/apis/foreign-policy.js';
 import { KINDS } from '../../../../control-plane/apis/kinds.js';
+import type { ObjectMeta } from '../../../../control-plane/apis/meta.js';
 import { isInvented } from '../../../../control-plane/files/derive.js';
 import { readDocument } from '../../../../control-plane/files/read-document.js';
+import { HOSTS_ANNOTATION } from '../../../../control-plane/graph/host-grants/grant-annotation.js';
 import {
   factsParameters,
   type FactsRequest,
@@ -49,12 +52,16 @@ export async function diffNamespace(
   const { facts, areAlike } = await queryFacts(queries, factsRequestOf(sides, namespace));
   const outside = standIns(facts, namespace, sides);
   const { options, assumptions } = standInOptions(facts.settings);
+  // The role `edit` rarely covers the policies of other implementations, and most namespaces have none.
+  const mayHaveObjects = (name: string): boolean =>
+    !FOREIGN_POLICY_RESOURCES.includes(name) ||
+    facts.foreignGroups.some((group) => name.endsWith(`.${group}`));
   const notes: readonly Inconclusive[] = [
-    ...objectsOutside(namespace, files).map((subject) => ({
+    ...objectsOutside(namespace, files, facts).map((subject) => ({
       subject,
-      reason: `it is not in namespace ${namespace}, so it was not compared`,
+      reason: `only the objects inside namespace ${namespace} were compared`,
     })),
-    ...forbidden.map((subject) => ({
+    ...forbidden.filter(mayHaveObjects).map((subject) => ({
       subject,
       reason: `you may not list this kind in namespace ${namespace}, so the comparison lacks its objects`,
     })),
@@ -99,10 +106,21 @@ function objectsIn(namespace: string, files: ClusterSnapshot): ClusterSnapshot {
   );
 }
 
-function objectsOutside(namespace: string, files: ClusterSnapshot): readonly string[] {
+/** The namespace's own Namespace counts only if it sets a label or grants that the live one lacks. */
+function objectsOutside(
+  namespace: string,
+  files: ClusterSnapshot,
+  { labels, grants }: GatewayFacts,
+): readonly string[] {
+  const isUnchanged = ({ name, labels: given = {}, annotations }: ObjectMeta): boolean =>
+    name === namespace &&
+    (annotations?.[HOSTS_ANNOTATION] ?? grants) === grants &&
+    Object.entries(given).every(([key, value]) => labels[key] === value);
   const declared = {
     ...files,
-    Namespace: new Map([...files.Namespace].filter(([, one]) => !isInvented(one))),
+    Namespace: new Map(
+      [...files.Namespace].filter(([, one]) => !isInvented(one) && !isUnchanged(one.metadata)),
+    ),
   };
   const keys = [
     ...KINDS.flatMap(({ kind }) => [...declared[kind].keys()].map((key) => ({ kind, key }))),

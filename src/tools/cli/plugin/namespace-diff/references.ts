@@ -8,8 +8,8 @@ import { routesOf } from '../../missing-resources.js';
 
 /** `cart.shop.svc` */
 const SERVICE_HOST = /[a-z\d-]\.([a-z\d-]+)\.svc\b/g;
-/** `http://cart.shop/`. The search path of cluster DNS makes that a Service, if one exists. */
-const SHORT_URL = /\/\/[a-z\d-]+\.([a-z\d-]+)(?=[:/]|$)/g;
+/** `http://cart.shop/`, which the search path of cluster DNS resolves to a Service. `example.com` counts as a public name. */
+const SHORT_URL = /\/\/[a-z\d-]+\.(?!(?:com|org|net|edu|gov|io)(?![a-z\d-]))([a-z\d-]+)(?=[:/]|$)/g;
 /** Parents are requested from the gateway, and the `from` of a ReferenceGrant is no reference. */
 const SKIPPED_FIELDS: ReadonlySet<string> = new Set(['parentRef', 'parentRefs', 'from', 'status']);
 

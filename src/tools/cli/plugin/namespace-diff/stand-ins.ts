@@ -3,12 +3,16 @@ import { type ClusterSnapshot, clusterOf } from '../../../../control-plane/apis/
 import { type Kind, KINDS } from '../../../../control-plane/apis/kinds.js';
 import { keyOf } from '../../../../control-plane/apis/meta.js';
 import { parseObject } from '../../../../control-plane/apis/validate.js';
-import { HOSTS_ANNOTATION } from '../../../../control-plane/graph/host-grants/grant-annotation.js';
+import {
+  HOSTS_ANNOTATION,
+  parseGrants,
+} from '../../../../control-plane/graph/host-grants/grant-annotation.js';
 import {
   type ConfiguredNames,
   DEFAULT_CLASS_PARAMETERS,
   parseClassParameters,
 } from '../../../../control-plane/graph/nodes/class-parameters.js';
+import { coveredBy } from '../../../../control-plane/graph/references/hostname.js';
 import type { Assumptions } from '../../../../app/translation/translate-files.js';
 import type {
   GatewayFacts,
@@ -49,7 +53,7 @@ export function standIns(
   const manifests = [
     ownNamespace(facts, namespace, sides[0]),
     ...[...Map.groupBy(facts.parents, (parent) => parent.namespace)].map(([name, parents]) =>
-      ownerNamespace(name, parents),
+      ownerNamespace(name, parents, facts.grants),
     ),
     ...facts.parents.flatMap(parentManifests),
     ...facts.classes.flatMap(classManifests),
@@ -79,7 +83,10 @@ export function standIns(
   };
 }
 
-/** A ListenerSet needs no grant for a port of its Gateway. Those ports are not all known, so it keeps the ones that it has. */
+/**
+ * Adds a grant for each port of the live ListenerSets. The real Gateway may have that port, so that no grant is needed, but its
+ * stand-in has only the listeners that admit the namespace.
+ */
 function ownNamespace({ labels, grants }: GatewayFacts, name: string, live: ClusterSnapshot): Manifest {
   const ports = [...live.ListenerSet.values()].flatMap(({ spec }) =>
     spec.listeners.map(({ port }) => `:${port}`),
@@ -87,11 +94,15 @@ function ownNamespace({ labels, grants }: GatewayFacts, name: string, live: Clus
   return namespaceManifest(name, [grants, ...ports], labels);
 }
 
-function ownerNamespace(name: string, parents: readonly SharedParent[]): Manifest {
+/** The owner of a listener is assumed to have a grant for its hostname, unless that would take it from the team's `grants`. */
+function ownerNamespace(name: string, parents: readonly SharedParent[], grants: string): Manifest {
+  const isOfTeam = coveredBy(
+    parseGrants(grants).entries.flatMap(({ subject, path }) => (path === '' ? subject : [])),
+  );
   const listeners = [UNUSED_LISTENER, ...parents.flatMap((parent) => parent.listeners)];
   return namespaceManifest(
     name,
-    listeners.flatMap(({ hostname = '', port }) => [hostname, `:${port}`]),
+    listeners.flatMap(({ hostname = '', port }) => [isOfTeam(hostname) ? '' : hostname, `:${port}`]),
   );
 }
 
@@ -147,7 +158,7 @@ function classManifests({ kind, name, controller, isDefault, parameters }: Share
   ];
 }
 
-/** The AddressPools are not known. A Service of its own gives a Gateway its own address too. */
+/** A team cannot read AddressPools, so `service` replaces `pool`. Both modes give each Gateway a separate address. */
 function withoutAddresses(parameters: SharedClass['parameters']): SharedClass['parameters'] {
   const isPooled = parameters['addressing']?.trim() === 'pool';
   return { ...parameters, address_fallback: 'true', ...(isPooled && { addressing: 'service' }) };

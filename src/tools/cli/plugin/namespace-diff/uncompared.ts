@@ -1,20 +1,27 @@
-/**
- * What `diff -n` could not compare. A result is complete only for hostnames that the namespace already serves alone, and only
- * if no object of another namespace affects them.
- */
+/** What `diff -n` could not compare. docs/guides/diff.md states when a result is complete. */
 import { isDeepStrictEqual } from 'node:util';
 
 import type { ClusterSnapshot, ObjectMaps } from '../../../../control-plane/apis/cluster-snapshot.js';
 import { ROUTE_KINDS } from '../../../../control-plane/apis/gap-scope.js';
 import { usesDefaultGateways } from '../../../../control-plane/apis/gateway/default-gateways.js';
+import {
+  controllerOfService,
+  isNginxConfigMap,
+} from '../../../../control-plane/apis/ingress/former-controller.js';
+import type { ObjectRef } from '../../../../control-plane/apis/object-ref.js';
+import { readFlag } from '../../../../control-plane/ingress/annotations/annotation-reader.js';
 import { isBad } from '../../../../control-plane/planning/condition-state.js';
 import { partsOf, plannedProblems } from '../../../../control-plane/planning/planned-problems.js';
 import type { Translation } from '../../../../control-plane/translation/translation.js';
 import { routeId } from '../../../../operations/diagnostics/object-ids.js';
 import type { GatewayFacts } from '../../../../operations/namespace-view/gateway-facts.js';
-import { type ServedHost, servedHosts } from '../../../../operations/namespace-view/served-hosts.js';
+import {
+  countRoutes,
+  type ServedRoute,
+  servedRoutes,
+} from '../../../../operations/namespace-view/served-hosts.js';
 import type { Reference } from '../../../../shared/causes/problem-message.js';
-import { describeObjectKey, withoutSection } from '../../../../shared/formats/object-keys.js';
+import { describeObjectKey, isInNamespace } from '../../../../shared/formats/object-keys.js';
 import type { Inconclusive } from '../../../diff/finding.js';
 import { routesOf } from '../../missing-resources.js';
 import { factsRequestOf, foreignReferences } from './references.js';
@@ -30,6 +37,7 @@ interface Comparison {
   readonly sides: Sides<ClusterSnapshot>;
 }
 
+const CANARY = 'nginx.ingress.kubernetes.io/canary';
 const POLICY_KINDS = [
   'TricksterTrafficPolicy',
   'TricksterCachePolicy',
@@ -44,16 +52,17 @@ export function uncompared(
 ): readonly Inconclusive[] {
   const { namespace, facts } = comparison;
   const [before, after] = translations;
-  const hosts = [
-    servedHosts(namespace, before.configuration),
-    servedHosts(namespace, after.configuration),
+  const routes = [
+    servedRoutes(namespace, before.configuration),
+    servedRoutes(namespace, after.configuration),
   ] as const;
   const notes = [
     ...facts.withheld,
     ...unknownParents(comparison),
-    ...unservedObjects(comparison, hosts.flat(), translations),
-    ...unknownHosts(comparison, hosts),
-    ...movedRoutes(hosts),
+    ...unservedObjects(comparison, routes.flat(), translations),
+    ...unknownHosts(comparison, routes),
+    ...movedRoutes(routes),
+    ...unusedCertificates(namespace, translations),
     ...changedListeners(comparison),
     ...referencesOut(comparison, translations),
     ...referencesIn(comparison),
@@ -95,20 +104,24 @@ function unknownParents({ namespace, facts, sides }: Comparison): readonly Incon
 
 function unservedObjects(
   { applied }: Comparison,
-  hosts: readonly ServedHost[],
+  routes: readonly ServedRoute[],
   translations: Sides<Translation>,
 ): readonly Inconclusive[] {
+  // A canary has no routes. Its backend is compared as part of the main Ingress.
+  const isCanary = ({ namespace, name }: ObjectRef): boolean =>
+    readFlag(applied.Ingress.get(`${namespace}/${name}`)?.metadata.annotations?.[CANARY] ?? '') === true;
   const accepted = translations
     .flatMap(({ statuses }) => [...statuses])
-    .filter(
-      ({ status }) =>
-        status.shape === 'policy' &&
-        partsOf(status).some(({ conditions }) =>
-          conditions.some((one) => one.type === 'Accepted' && !isBad(one)),
-        ),
+    .filter(({ object, status }) =>
+      status.shape === 'ingress'
+        ? isCanary(object)
+        : status.shape === 'policy' &&
+          partsOf(status).some(({ conditions }) =>
+            conditions.some((one) => one.type === 'Accepted' && !isBad(one)),
+          ),
     );
   const served = new Set([
-    ...hosts.flatMap(({ routes }) => routes.map(routeId)),
+    ...routes.map(({ route }) => routeId(route)),
     ...accepted.map(({ object: { kind, namespace, name } }) => `${kind}/${namespace}/${name}`),
   ]);
   const objects: ObjectMaps = applied;
@@ -123,46 +136,64 @@ function unservedObjects(
 
 function unknownHosts(
   { namespace, facts }: Comparison,
-  hosts: Sides<readonly ServedHost[]>,
+  [before, after]: Sides<readonly ServedRoute[]>,
 ): readonly Inconclusive[] {
-  const exclusive = new Set(facts.exclusiveHosts);
-  const before = new Set(hosts[0].map(({ label }) => label));
-  const after = new Set(hosts[1].map(({ label }) => label));
-  const others = hosts.flat().filter(({ label }) => !exclusive.has(label));
-  const isUnnamed = facts.hasOtherHosts && !others.some(({ label }) => before.has(label));
+  const counts = countRoutes(before);
+  const notIn = (side: readonly ServedRoute[]): ((one: ServedRoute) => boolean) => {
+    const known = new Set(side.map(({ host, gateway }) => `${host} ${gateway}`));
+    return ({ host, gateway }) => !known.has(`${host} ${gateway}`);
+  };
+  const unknown = [
+    ...Object.keys({ ...counts, ...facts.exclusiveHosts }).filter(
+      (host) => counts[host] !== facts.exclusiveHosts[host],
+    ),
+    ...after.filter(notIn(before)).map(({ host }) => host),
+  ];
   return [
     ...notesOn(
-      others.map(({ label }) => label),
+      facts.hasOtherHosts && unknown.length === 0 ? [`a host of namespace ${namespace}`] : unknown,
       `namespace ${namespace} does not serve this host yet, or not alone; the routes, listeners and grants of other namespaces are not known, and may take its requests`,
     ),
     ...notesOn(
-      [...before.difference(after)],
+      before.filter(notIn(after)).map(({ host }) => host),
       `namespace ${namespace} stops serving this host, and the routes of other namespaces may get its requests`,
-    ),
-    ...notesOn(
-      isUnnamed ? [`namespace ${namespace}`] : [],
-      'its routes are also served at listeners or hosts that it may not know, which were not compared',
-    ),
-    ...notesOn(
-      facts.exclusiveHosts.filter((label) => !before.has(label)),
-      'the gateway serves this host, but the objects that you can read do not, so it was not compared',
     ),
   ];
 }
 
 /** One Gateway can have an internal address, and another a public one. */
-function movedRoutes([before, after]: Sides<readonly ServedHost[]>): readonly Inconclusive[] {
-  const parentsOf = (hosts: readonly ServedHost[]): readonly (readonly [route: string, parent: string])[] =>
-    hosts.flatMap(({ routes, listener }) =>
-      routes.map((key) => [routeId(key), withoutSection(listener)] as const),
-    );
-  const old = Map.groupBy(parentsOf(before), ([route]) => route);
-  const moved = parentsOf(after).filter(([route, parent]) =>
-    old.get(route)?.every(([, was]) => was !== parent),
+function movedRoutes([before, after]: Sides<readonly ServedRoute[]>): readonly Inconclusive[] {
+  const old = Map.groupBy(before, ({ route }) => routeId(route));
+  const moved = after.filter(({ route, gateway }) =>
+    old.get(routeId(route))?.every((was) => was.gateway !== gateway),
   );
   return notesOn(
-    moved.map(([route]) => describeObjectKey(route)),
-    'it gets another parent, whose address is not known and may be wider',
+    moved.map(({ route }) => describeObjectKey(routeId(route))),
+    'it attaches to another Gateway, which more clients may be able to reach; the addresses of Gateways are not known',
+  );
+}
+
+/** The gateway confirms only hosts with routes. A listener without routes may have lost its hostname to another namespace. */
+function unusedCertificates(namespace: string, translations: Sides<Translation>): readonly Inconclusive[] {
+  const [before = [], after = []] = translations.map(({ configuration: { listeners, certificates } }) =>
+    listeners.flatMap(({ port, publicPort = port, servers }) =>
+      servers
+        .filter(({ application }) =>
+          application.type === 'http'
+            ? application.virtualHosts.length === 0
+            : application.route === undefined,
+        )
+        .filter((server) => server.listeners.some((key) => isInNamespace(key, namespace)))
+        .flatMap(({ hostname, tls }) =>
+          certificates
+            .filter(({ key }) => tls?.certificates.includes(key))
+            .map(({ chain }) => ({ host: `${hostname || '*'}:${publicPort}`, chain })),
+        ),
+    ),
+  );
+  return notesOn(
+    after.filter((one) => !before.some((was) => isDeepStrictEqual(was, one))).map(({ host }) => host),
+    `its certificate changes, but it has no route in namespace ${namespace}, and may belong to another namespace`,
   );
 }
 
@@ -203,7 +234,7 @@ function referencesOut(
   return [...assumed, ...unresolved];
 }
 
-function referencesIn({ sides }: Comparison): readonly Inconclusive[] {
+function referencesIn({ applied, sides }: Comparison): readonly Inconclusive[] {
   const isOpen = (from: string | undefined): boolean => from === 'All' || from === 'Selector';
   const open = sides.flatMap(({ Gateway, ListenerSet, ReferenceGrant }) => [
     ...ReferenceGrant.values(),
@@ -212,5 +243,15 @@ function referencesIn({ sides }: Comparison): readonly Inconclusive[] {
       spec.listeners.some(({ allowedRoutes }) => isOpen(allowedRoutes.namespaces.from)),
     ),
   ]);
-  return notesOn(open.map(subjectOf), 'it admits other namespaces, whose traffic was not compared');
+  const ofControllers = [
+    ...[...applied.ConfigMap.values()].filter(({ metadata }) => isNginxConfigMap(metadata)),
+    ...[...applied.Service.values()].filter((service) => controllerOfService(service) !== undefined),
+  ];
+  return [
+    ...notesOn(open.map(subjectOf), 'it admits other namespaces, whose traffic was not compared'),
+    ...notesOn(
+      ofControllers.map(subjectOf),
+      "it may belong to another Ingress controller, whose restrictions can close that controller's class in all namespaces",
+    ),
+  ];
 }
