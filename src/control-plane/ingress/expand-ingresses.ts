@@ -163,7 +163,6 @@ export class IngressExpander {
     return this.#options.teams?.of(claimed, cluster) ?? HostTeams.SHARED;
   }
 
-  /** Empty for `migrate`, which handles BackendConfigs itself. */
   #idleCanariesOf(claimed: readonly ClaimedIngress[], { EndpointSlice }: ClusterSnapshot): readonly string[] {
     const { ignoresState, assumesEndpoints } = this.#options;
     return ignoresState === true || assumesEndpoints === true
@@ -171,6 +170,7 @@ export class IngressExpander {
       : this.#idleCanaries.of(claimed, EndpointSlice);
   }
 
+  /** Empty for `migrate`, which handles BackendConfigs itself. */
   #backendConfigsOf({ foreignPolicies = [] }: ClusterSnapshot): readonly ForeignPolicy[] {
     return this.#options.ignoresState === true ? [] : foreignPolicies.filter(isBackendConfig);
   }
