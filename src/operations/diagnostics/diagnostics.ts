@@ -226,12 +226,7 @@ export class Diagnostics {
     return [...new Map(problems.map((problem) => [problem.subject + problem.cause, problem])).values()].map(
       (problem) => ({
         ...problem,
-        routes: [
-          ...new Set([
-            ...(users.get(problem.subject) ?? []).filter((id) => index.sendsTo(id, problem.subject, states)),
-            ...index.authenticatedBy(problem.subject),
-          ]),
-        ],
+        routes: (users.get(problem.subject) ?? []).filter((id) => index.sendsTo(id, problem.subject, states)),
       }),
     );
   }

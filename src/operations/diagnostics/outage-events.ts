@@ -19,6 +19,8 @@ interface Outage {
   /** A check that sees the outage from this time on confirms it. */
   readonly dueAtMs: number;
   isReported: boolean;
+  /** A check since `seenAtMs` had evidence of recovery. Successes stop counting after a minute. */
+  hasRecovered?: boolean;
 }
 
 interface DueEvent {
@@ -67,8 +69,9 @@ export class OutageEvents {
     for (const finding of current.findings()) this.#observe(finding, nowMs);
     for (const [key, outage] of this.#outages) {
       const { finding, seenAtMs } = outage;
-      const hasEnded =
-        nowMs - seenAtMs > SETTLE_MS && (!isConfirmedWarning(outage) || current.hasRecovered(finding));
+      outage.hasRecovered =
+        seenAtMs < nowMs && (outage.hasRecovered === true || current.hasRecovered(finding));
+      const hasEnded = nowMs - seenAtMs > SETTLE_MS && (!isConfirmedWarning(outage) || outage.hasRecovered);
       if (hasEnded || !current.isServed(finding.object)) this.#outages.delete(key);
     }
     for (const [key, { object }] of this.#warnings) if (!current.isServed(object)) this.#warnings.delete(key);

@@ -20,7 +20,7 @@ import { hasNoPods } from './service-slices.js';
 /** The messages contain no counts or addresses, so that a repeated outage is one Event with a count. */
 const MESSAGES = {
   NoEndpoints: (backends: string) => `No endpoint of ${backends} is ready`,
-  EndpointsFailing: (backends: string) => `All endpoints of ${backends} are failing`,
+  EndpointsFailing: (backends: string) => `All endpoints of ${backends} are failing or not responding`,
   FailingOver: (backends: string) => `Requests for ${backends} fail over to another backend`,
   HighErrorRate: (backends: string) =>
     `A high share of the requests for ${backends || 'the route'} got a server error in the last minute`,
@@ -102,11 +102,13 @@ export class Outages {
   /** Whether there is evidence of recovery. Findings from traffic also disappear when the traffic stops. */
   hasRecovered({ subject, object, reason, backend, expiries }: Finding): boolean {
     const { index, states, nowMs } = this.#sources;
-    if (reason === 'NoEndpoints') return true;
     const ofRoute = this.#byRoute().get(subject) ?? [];
     if (backend === undefined) return hasSuccesses(ofRoute);
     const upstreams = this.#upstreams().get(backend) ?? [];
-    const isUsed = object.kind === 'Service' ? upstreams.length > 0 : index.uses(subject, backend, states);
+    // A route that still names a deleted Service has not recovered.
+    if (upstreams.length === 0) return !index.hasBackend(subject, backend);
+    if (reason === 'NoEndpoints') return true;
+    const isUsed = object.kind === 'Service' || index.uses(subject, backend, states);
     if (!isUsed) return true;
     if (reason === 'HighErrorRate')
       return hasBackendSuccesses(ofRoute.filter((one) => one.backend === backend));
@@ -127,7 +129,9 @@ export class Outages {
     const endpointsOf = ({ subject }: Problem): readonly (readonly EndpointState[])[] =>
       (this.#upstreams().get(subject) ?? []).map((one) => states.of(one)).filter((all) => all.length > 0);
     return [
-      ...ofBackends.flatMap((problem) => {
+      ...ofBackends.flatMap((found) => {
+        const routes = new Set([...(found.routes ?? []), ...index.authenticatedBy(found.subject)]);
+        const problem = { ...found, routes: [...routes] };
         if (problem.id === 'NoEndpoints') return ofRoutes(problem, 'NoEndpoints');
         return endpointsOf(problem).some((all) => all.every(isDown))
           ? ofRoutes(problem, 'EndpointsFailing')

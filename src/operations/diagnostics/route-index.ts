@@ -206,9 +206,11 @@ export class RouteIndex {
       .some(({ upstream }) => upstream !== undefined && backendId(upstream) === backend);
   }
 
-  /** Whether a route names a backend, with any weight. */
+  /** Whether a route names a backend, with any weight, even one that does not exist. */
   hasBackend(id: string, backend: string): boolean {
-    return this.#partsOf(id).backends.some(({ upstream = '' }) => backendId(upstream) === backend);
+    return this.#partsOf(id).backends.some(
+      ({ upstream, unresolved }) => (upstream === undefined ? unresolved : backendId(upstream)) === backend,
+    );
   }
 
   /** Like {@link sendsTo}, but includes a backend that failover replaces, and the services of the route's controls. */

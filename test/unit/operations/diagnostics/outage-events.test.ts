@@ -348,7 +348,7 @@ describe('the Events of outages', () => {
     };
 
     for (const [name, objects] of Object.entries(cases))
-      it(`reach the route of ${name}, which the problem names too`, async () => {
+      it(`reach the route of ${name}`, async () => {
         const all = (pods: Pods) => [
           ...objects,
           route('shop/open'),
@@ -358,8 +358,6 @@ describe('the Events of outages', () => {
         await leader.serve(all('ready'), 10);
         expect(await leader.serve(all('unready'), 10)).to.deep.equal([DOWN]);
         expect(leader.events[0]?.message).to.equal('No endpoint of Service shop/auth:80 is ready');
-        const problem = leader.diagnostics.problems().find(({ id }) => id === 'NoEndpoints');
-        expect(problem?.routes).to.deep.equal(['HTTPRoute/shop/web']);
         expect(await leader.serve(all('ready'), 60)).to.deep.equal([RESOLVED]);
       });
 
@@ -444,7 +442,7 @@ describe('the Events of outages', () => {
       'Warning EndpointsFailing Service web',
     ]);
     for (const { message } of leader.events)
-      expect(message).to.equal('All endpoints of Service shop/web:80 are failing');
+      expect(message).to.equal('All endpoints of Service shop/web:80 are failing or not responding');
     leader.impaired = [];
     expect(await leader.wait(60)).to.have.members([RESOLVED, 'Normal Resolved Service web']);
   });
@@ -467,6 +465,21 @@ describe('the Events of outages', () => {
     expect(leader.events.map(({ message }) => message)).to.deep.equal([
       'A high share of the requests for a backend in another namespace got a server error in the last minute',
     ]);
+  });
+
+  it('report a recovery whose successes have left the window before it settles', async () => {
+    leader.responses = [responses(WEB, 20, 20)];
+    expect(await leader.serve(site('ready'), 60)).to.deep.equal([ERRORS]);
+    leader.responses = [responses(WEB, 20, 0)];
+    await leader.wait(10);
+    leader.responses = [];
+    expect(await leader.wait(40)).to.deep.equal([RESOLVED]);
+  });
+
+  it('report no recovery while the route names a Service that was deleted', async () => {
+    expect(await leader.serve(site('unready'), 60)).to.deep.equal([DOWN]);
+    expect(await leader.serve([route('shop/web')], 120)).to.deep.equal([]);
+    expect(await leader.serve(site('ready'), 60)).to.deep.equal([RESOLVED]);
   });
 
   it('report no recovery of a route that is no longer served', async () => {
