@@ -75,6 +75,10 @@ export class OutageEvents {
       if (hasEnded || !current.isServed(finding.object)) this.#outages.delete(key);
     }
     for (const [key, { object }] of this.#warnings) if (!current.isServed(object)) this.#warnings.delete(key);
+    this.#record(nowMs);
+  }
+
+  #record(nowMs: number): void {
     let room = MAX_EVENTS_PER_CHECK - this.#sink.backlog;
     for (const { event, onRecorded } of this.#inTurn([...this.#recoveries(), ...this.#reports(nowMs)])) {
       if (room <= 0) return;
