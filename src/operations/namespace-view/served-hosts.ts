@@ -1,5 +1,6 @@
 /** Where the routes of a namespace are served, and whether other namespaces can affect that. */
 import { GATEWAY_NAMESPACE, isImplied } from '../../control-plane/apis/ingress/implied-names.js';
+import { HTTP_PORT, HTTPS_PORT } from '../../control-plane/graph/conflicts/challenge-routes.js';
 import { grantsOf, GrantTable, lookupIn } from '../../control-plane/graph/host-grants/grant-table.js';
 import { coversHostname, hostnameChain } from '../../control-plane/graph/references/hostname.js';
 import {
@@ -69,6 +70,17 @@ export function exclusiveHosts(
       )
       .map(({ socket, hostname }) => `${socket.key} ${hostname}`),
   ]);
+  const portsOfOthers = new Set(
+    hosts
+      .filter(({ routes }) => routes.some(isForeign))
+      .map((host) => portKeyOf(host, portOf(host), host.hostname)),
+  );
+  // The routes of a host on port 443 decide who serves it on port 80. See `refusalByHttps`.
+  const hasRivalOnOtherPort = (host: Host): boolean => {
+    if (portOf(host) === HTTPS_PORT) return portsOfOthers.has(portKeyOf(host, HTTP_PORT, host.hostname));
+    const names = portOf(host) === HTTP_PORT ? hostnameChain(host.hostname) : [];
+    return names.some((name) => name !== '' && portsOfOthers.has(portKeyOf(host, HTTPS_PORT, name)));
+  };
   const grants = lookupIn(new GrantTable().of(cluster));
   const isAlone = ({ socket, hostname, routes }: Host): boolean => {
     const chain = hostnameChain(hostname);
@@ -84,7 +96,7 @@ export function exclusiveHosts(
     );
   };
   const own = hosts.filter(({ routes }) => routes.some((key) => isInNamespace(key, namespace)));
-  const shared = new Set(own.filter((host) => !isAlone(host)).map(nameOf));
+  const shared = new Set(own.filter((host) => !isAlone(host) || hasRivalOnOtherPort(host)).map(nameOf));
   const exclusive = own.filter((host) => !shared.has(nameOf(host)));
   return {
     exclusiveHosts: countRoutes(exclusive.flatMap((host) => routesOn(host, namespace))),
@@ -106,8 +118,16 @@ function hostsOf({ listeners, virtualHosts }: ProxyConfiguration): readonly Host
   );
 }
 
-function nameOf({ hostname, socket }: Host): string {
-  return `${hostname || '*'}:${socket.publicPort ?? socket.port}`;
+function portOf({ socket }: Host): number {
+  return socket.publicPort ?? socket.port;
+}
+
+function portKeyOf({ socket }: Host, port: number, hostname: string): string {
+  return `${socket.address} ${port} ${hostname}`;
+}
+
+function nameOf(host: Host): string {
+  return `${host.hostname || '*'}:${portOf(host)}`;
 }
 
 function routesOn(host: Host, namespace: string): readonly ServedRoute[] {
