@@ -141,10 +141,15 @@ export function readApplied(
   const { cluster, files, problems } = readValid(paths, standardInput, read);
   const hasObject = files
     .values()
-    .some(({ objects, foreign }) => objects.length > 0 || foreign.some(({ kind }) => kind !== NO_OBJECT));
+    .some(({ objects, foreign }) => objects.length > 0 || foreign.some(({ kind }) => isApplied(kind)));
   if (hasObject) return cluster;
   const lines = [...problems.map(formatProblem), `No Kubernetes object found in ${paths.join(', ')}`];
   throw new OperatorError('ERR_CONFIG_INVALID', lines.join('\n'));
+}
+
+/** A Kustomization only names objects. */
+function isApplied(foreignKind: string): boolean {
+  return foreignKind !== NO_OBJECT && !foreignKind.startsWith('Kustomization');
 }
 
 /** A manifest that cannot be read would show as lost traffic, or hide a change. So it ends the comparison. */

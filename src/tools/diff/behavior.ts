@@ -24,6 +24,8 @@ export interface Target {
   readonly target: string;
   /** `failed` if every request gets an error from the gateway. */
   readonly outcome: 'forwarded' | 'responded' | 'failed';
+  /** The share of requests that go to an invalid backend. */
+  readonly failingShare?: number;
 }
 
 export interface Behavior extends Target {
@@ -464,6 +466,8 @@ function targetOf(backends: readonly WeightedBackend[]): Target {
   return {
     target: shares.length === 0 ? 'status 500' : shares.sort().join(', '),
     outcome: backends.some(({ upstream }) => upstream !== undefined) ? 'forwarded' : 'failed',
+    failingShare:
+      totalWeight(backends.filter(({ upstream }) => upstream === undefined)) / totalWeight(backends),
   };
 }
 

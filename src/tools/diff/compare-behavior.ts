@@ -100,10 +100,11 @@ function namesOf(guards: readonly Guard[]): string {
 }
 
 function compareServed(before: Behavior, after: Behavior): Comparison {
+  const kind = (after.failingShare ?? 0) > (before.failingShare ?? 0) ? 'unreachable' : 'backend';
   const moved: readonly Change[] =
     before.target === after.target
       ? []
-      : [{ kind: 'backend', message: `moves from ${before.target} to ${after.target}` }];
+      : [{ kind, message: `moves from ${before.target} to ${after.target}` }];
   // Between a backend and a redirect every setting differs, which says nothing more.
   if (before.outcome !== after.outcome) return { changes: moved, doubts: [] };
   const redirected = [...after.destinations].flatMap(([name, destination]) =>

@@ -90,8 +90,26 @@ describe('kubectl trickster diff', () => {
     expect(await diff(canary(100))).to.match(/^BACKEND +http:\/\/old\.test/m);
   });
 
+  it('calls requests unreachable if the main backend of a canary breaks', async () => {
+    const broken = k8s.ingress('shop/a', { rules: [k8s.ingressRule('old.test', 'missing')] });
+    expect(await diff(broken)).to.match(/^UNREACHABLE +http:\/\/old\.test.*status 500 \(90%\)/ms);
+  });
+
+  it('gives no share to a canary whose Service does not exist', async () => {
+    const orphan = { ...canary(10), spec: { rules: [k8s.ingressRule('old.test', 'missing')] } };
+    expect(await diff(orphan))
+      .to.match(/\(10%\) to Service shop\/a:80$/m)
+      .and.not.to.contain('UNREACHABLE');
+  });
+
   it('refuses input without any object, but accepts objects that the gateway does not read', async () => {
-    for (const text of ['', '# nothing\n', 'a: ['])
+    for (const text of [
+      '',
+      '# nothing\n',
+      'a: [',
+      'kind: Kustomization\nresources: [../base]',
+      'apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization',
+    ])
       expect(await diff(text).catch(String)).to.contain('No Kubernetes object found in -');
     expect(await diff(k8s.manifest('Deployment apps/v1', 'shop/web', {}))).to.contain('No change found');
   });
