@@ -50,7 +50,7 @@ export const managementSection = section(
         'Also accepts Kubernetes tokens of users who can create CachePurges. Requires the ClusterRole `system:auth-delegator`.',
     }),
     history_size_bytes: value(sizeFrom(0), {
-      default: '16Mi',
+      default: '8Mi',
       meaning:
         'The memory in which each replica keeps [failed and slow requests](../guides/kubectl-plugin.md#find-a-past-error) for `tail --since`. 0 turns the history off.',
     }),

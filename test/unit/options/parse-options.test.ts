@@ -13,7 +13,7 @@ describe('parseOptions', () => {
       kubernetesTokens: false,
       shutdownDelayMs: 0,
       drainTimeoutMs: 30_000,
-      historyBytes: 16 * 1024 * 1024,
+      historyBytes: 8 * 1024 * 1024,
     });
     expect(options.caches['default']?.maxSizeBytes).to.equal(512 * 1024 * 1024);
     expect(options.purge.tagFields).to.deep.equal(['cache-tag', 'surrogate-key']);
