@@ -105,11 +105,10 @@ export class Outages {
     const ofRoute = this.#byRoute().get(subject) ?? [];
     if (backend === undefined) return hasSuccesses(ofRoute);
     const upstreams = this.#upstreams().get(backend) ?? [];
-    // A route that still names a deleted Service has not recovered.
-    if (upstreams.length === 0) return !index.hasBackend(subject, backend);
-    if (reason === 'NoEndpoints') return true;
-    const isUsed = object.kind === 'Service' || index.uses(subject, backend, states);
+    const isUsed = object.kind === 'Service' ? upstreams.length > 0 : index.uses(subject, backend, states);
     if (!isUsed) return true;
+    // A deleted Service has no upstream.
+    if (reason === 'NoEndpoints') return upstreams.length > 0;
     if (reason === 'HighErrorRate')
       return hasBackendSuccesses(ofRoute.filter((one) => one.backend === backend));
     // The responses of the last minute can be older than the outage, so they count only with a ready endpoint.

@@ -206,18 +206,17 @@ export class RouteIndex {
       .some(({ upstream }) => upstream !== undefined && backendId(upstream) === backend);
   }
 
-  /** Whether a route names a backend, with any weight, even one that does not exist. */
+  /** Whether a route names a backend, with any weight. */
   hasBackend(id: string, backend: string): boolean {
-    return this.#partsOf(id).backends.some(
-      ({ upstream, unresolved }) => (upstream === undefined ? unresolved : backendId(upstream)) === backend,
-    );
+    return this.#partsOf(id).backends.some(({ upstream = '' }) => backendId(upstream) === backend);
   }
 
-  /** Like {@link sendsTo}, but includes a backend that failover replaces, and the services of the route's controls. */
+  /** Like {@link sendsTo}, but includes a backend that failover replaces or that does not exist, and the services of the route's controls. */
   uses(id: string, backend: string, states: EndpointStates): boolean {
     return (
       this.#partsOf(id).backends.some(
-        ({ upstream = '', weight }) => weight > 0 && backendId(upstream) === backend,
+        ({ upstream, unresolved, weight }) =>
+          weight > 0 && (upstream === undefined ? unresolved : backendId(upstream)) === backend,
       ) ||
       this.sendsTo(id, backend, states) ||
       this.#servicesOf(id).includes(backend)
