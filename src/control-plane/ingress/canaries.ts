@@ -1,8 +1,16 @@
+import type { Ingress } from '../apis/ingress/ingress.js';
+import { readFlag } from './annotations/annotation-reader.js';
 import type { CanaryFeatures } from './annotations/ingress-features.js';
 import type { Canary, IngressHost } from './ingress-hosts.js';
 import type { ServedIngress } from './served-ingress.js';
 
 type Path = IngressHost['paths'][number];
+
+const CANARY = 'nginx.ingress.kubernetes.io/canary';
+
+export function isCanary(ingress: Ingress | undefined): boolean {
+  return readFlag(ingress?.metadata.annotations?.[CANARY] ?? '') === true;
+}
 
 /**
  * Attaches the backend of each canary to the same path of another Ingress in its namespace. A canary serves nothing by
@@ -91,7 +99,7 @@ function withOrphanedPathReported(
   const lost = keyedPathsOf(member).find(([key]) => !taken.has(key));
   if (!lost) return features;
   const problem = {
-    annotation: 'nginx.ingress.kubernetes.io/canary',
+    annotation: CANARY,
     type: 'invalid',
     message: `has no effect on ${lost[1].field}: no other Ingress of this namespace has the same host, path and path type. Move the canary to the namespace of the main Ingress, or correct the path`,
     isGuard: false,

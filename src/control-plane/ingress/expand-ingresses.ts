@@ -163,12 +163,11 @@ export class IngressExpander {
     return this.#options.teams?.of(claimed, cluster) ?? HostTeams.SHARED;
   }
 
-  #idleCanariesOf(claimed: readonly ClaimedIngress[], cluster: ClusterSnapshot): readonly string[] {
+  #idleCanariesOf(claimed: readonly ClaimedIngress[], { EndpointSlice }: ClusterSnapshot): readonly string[] {
     const { ignoresState, assumesEndpoints } = this.#options;
-    if (ignoresState === true) return [];
-    return assumesEndpoints === true
-      ? this.#idleCanaries.servicesOf(claimed).filter((key) => !cluster.Service.has(key))
-      : this.#idleCanaries.of(claimed, cluster.EndpointSlice);
+    return ignoresState === true || assumesEndpoints === true
+      ? []
+      : this.#idleCanaries.of(claimed, EndpointSlice);
   }
 
   /** Empty for `migrate`, which handles BackendConfigs itself. */

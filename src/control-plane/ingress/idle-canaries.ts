@@ -8,17 +8,12 @@ export class IdleCanaries {
   #members: readonly ServedIngress[] = [];
   #services: readonly string[] = [];
 
-  /** The `namespace/name` of the Services of all canaries. */
-  servicesOf(members: readonly ServedIngress[]): readonly string[] {
+  /** Returns the `namespace/name` of each such Service. */
+  of(members: readonly ServedIngress[], slices: ReadonlyMap<string, EndpointSlice>): readonly string[] {
     if (members !== this.#members)
       this.#services = members.filter(({ features }) => features.canary).flatMap(canaryServicesOf);
     this.#members = members;
-    return this.#services;
-  }
-
-  /** Those of them without a ready endpoint. */
-  of(members: readonly ServedIngress[], slices: ReadonlyMap<string, EndpointSlice>): readonly string[] {
-    if (this.servicesOf(members).length === 0) return [];
+    if (this.#services.length === 0) return [];
     const byService = this.#slices.of(slices);
     return this.#services.filter(
       (key) =>

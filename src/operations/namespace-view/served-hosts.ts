@@ -70,16 +70,24 @@ export function exclusiveHosts(
       )
       .map(({ socket, hostname }) => `${socket.key} ${hostname}`),
   ]);
-  const portsOfOthers = new Set(
-    hosts
-      .filter(({ routes }) => routes.some(isForeign))
-      .map((host) => portKeyOf(host, portOf(host), host.hostname)),
-  );
+  const secure = hosts.filter((host) => portOf(host) === HTTPS_PORT && host.hostname !== '');
+  const secureByName = Map.groupBy(secure, ({ socket, hostname }) => `${socket.address} ${hostname}`);
   // The routes of a host on port 443 decide who serves it on port 80. See `refusalByHttps`.
-  const hasRivalOnOtherPort = (host: Host): boolean => {
-    if (portOf(host) === HTTPS_PORT) return portsOfOthers.has(portKeyOf(host, HTTP_PORT, host.hostname));
-    const names = portOf(host) === HTTP_PORT ? hostnameChain(host.hostname) : [];
-    return names.some((name) => name !== '' && portsOfOthers.has(portKeyOf(host, HTTPS_PORT, name)));
+  const hasRivalOnHttps = (plain: Host): boolean => {
+    if (portOf(plain) !== HTTP_PORT) return false;
+    const { socket, hostname } = plain;
+    const closest = hostnameChain(hostname).flatMap(
+      (name) => secureByName.get(`${socket.address} ${name}`) ?? [],
+    );
+    const isBroad = hostname === '' || hostname.startsWith('*');
+    const below = isBroad
+      ? secure.filter(
+          (one) => one.socket.address === socket.address && coversHostname(hostname, one.hostname),
+        )
+      : [];
+    return [...closest.slice(0, 1), ...below].some(({ routes, precedence }) =>
+      (precedence?.[0] ?? routes).some(isForeign),
+    );
   };
   const grants = lookupIn(new GrantTable().of(cluster));
   const isAlone = ({ socket, hostname, routes }: Host): boolean => {
@@ -96,7 +104,7 @@ export function exclusiveHosts(
     );
   };
   const own = hosts.filter(({ routes }) => routes.some((key) => isInNamespace(key, namespace)));
-  const shared = new Set(own.filter((host) => !isAlone(host) || hasRivalOnOtherPort(host)).map(nameOf));
+  const shared = new Set(own.filter((host) => !isAlone(host) || hasRivalOnHttps(host)).map(nameOf));
   const exclusive = own.filter((host) => !shared.has(nameOf(host)));
   return {
     exclusiveHosts: countRoutes(exclusive.flatMap((host) => routesOn(host, namespace))),
@@ -120,10 +128,6 @@ function hostsOf({ listeners, virtualHosts }: ProxyConfiguration): readonly Host
 
 function portOf({ socket }: Host): number {
   return socket.publicPort ?? socket.port;
-}
-
-function portKeyOf({ socket }: Host, port: number, hostname: string): string {
-  return `${socket.address} ${port} ${hostname}`;
 }
 
 function nameOf(host: Host): string {

@@ -6,13 +6,14 @@ import { NO_OBJECT } from '../../control-plane/files/identify.js';
 import { readDocument } from '../../control-plane/files/read-document.js';
 import { readFiles, STANDARD_INPUT } from '../../control-plane/files/read-files.js';
 import { NEWEST } from '../../control-plane/files/tracked-object.js';
+import { isCanary } from '../../control-plane/ingress/canaries.js';
 import type { Translation } from '../../control-plane/translation/translation.js';
 import { loadOptions } from '../../options/parse-options.js';
 import type { Options } from '../../options/schema.js';
 import { OperatorError, usageError } from '../../shared/util/errors.js';
 import { overlay, withAges, withDefaultAge } from '../diff/apply-objects.js';
 import { diffTranslations } from '../diff/diff-translations.js';
-import { type Diff, FINDING_KINDS, type Inconclusive } from '../diff/finding.js';
+import { type Diff, type Finding, FINDING_KINDS, type Inconclusive } from '../diff/finding.js';
 import { type DiffFormat, printDiff } from '../diff/print-diff.js';
 import { memoized } from '../diff/settings.js';
 import { EXIT } from './exit-codes.js';
@@ -70,18 +71,18 @@ function assumingCertificates(
   return [complete(before), complete(after)];
 }
 
-export function diffClusters(
+function compareClusters(
   [before, after]: readonly [ClusterSnapshot, ClusterSnapshot],
   settings: Options,
-  options: DiffOptions,
-): Report {
+  options: DiffOptions & { readonly assumesEndpoints: boolean },
+): { readonly old: Translation; readonly changed: Translation; readonly diff: Diff } {
   // The configuration file may allow filters. Assuming that it does not would hide every change to their rules.
   const isConfigured = [options.config, options.assumptions].some((source) => source !== undefined);
   const classDefaults = { ...settings.classDefaults, ...(!isConfigured && { filters: true }) };
   const translateSnapshot = createSnapshotTranslator({
     ...options.assumptions,
     assumesOwnServices: true,
-    assumesEndpoints: true,
+    assumesEndpoints: options.assumesEndpoints,
   });
   const translate = (cluster: ClusterSnapshot) => {
     reportProgress('translating');
@@ -95,6 +96,23 @@ export function diffClusters(
       : [translate(before), translate(withAges(after, before, new Date().toISOString()))];
   reportProgress('comparing');
   const diff = diffTranslations({ ...old, cluster: before }, { ...changed, cluster: after });
+  return { old, changed, diff };
+}
+
+export function diffClusters(
+  sides: readonly [ClusterSnapshot, ClusterSnapshot],
+  settings: Options,
+  options: DiffOptions,
+): Report {
+  const [before, after] = sides;
+  const { old, changed, diff } = compareClusters(sides, settings, { ...options, assumesEndpoints: true });
+  // The main backend gets the share of a canary without endpoints, so it must work even behind a weight of 100.
+  const withIdleCanaries = [...after.Ingress.values()].some(isCanary)
+    ? compareClusters(sides, settings, { ...options, assumesEndpoints: false }).diff.findings
+    : [];
+  const isUnreachable = ({ kind }: Finding): boolean => kind === 'unreachable';
+  const known = new Set(diff.findings.filter(isUnreachable).map(({ subject }) => subject));
+  const hidden = withIdleCanaries.filter((one) => isUnreachable(one) && !known.has(one.subject));
   const isNothingServed = old.configuration.listeners.length + changed.configuration.listeners.length === 0;
   const unknown = [
     ...namespacesWithUnknownGrants(old, before),
@@ -107,7 +125,11 @@ export function diffClusters(
     ...ofGrants,
     ...(isNothingServed ? [NOTHING_SERVED] : []),
   ];
-  const reported = { ...diff, inconclusive: [...notes, ...diff.inconclusive] };
+  const reported = {
+    ...diff,
+    findings: [...hidden, ...diff.findings],
+    inconclusive: [...notes, ...diff.inconclusive],
+  };
   return {
     text: printDiff(reported, options.output ?? 'text'),
     exitCode: fails(reported, options.failOn ?? []) ? EXIT.input : EXIT.fine,

@@ -532,6 +532,15 @@ function suite(addressing: string): (this: Mocha.Suite) => void {
         );
       });
 
+      it('for a change of the namespaces that may solve ACME challenges', async () => {
+        const plain = route('shop/web', 'a');
+        const annotations = { 'trickstercache.org/acme-solver-namespaces': 'blog' };
+        const trusting = { ...plain, metadata: { ...plain.metadata, annotations } };
+        await serve(trusting);
+        await expectLikeOperator([], trusting);
+        await expectInconclusive(/^HTTPRoute shop\/web: it changes \S+acme-solver-namespaces/, plain);
+      });
+
       it('for a new listener', async () => {
         await serve();
         await expectInconclusive(

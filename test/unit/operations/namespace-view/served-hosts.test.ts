@@ -50,10 +50,17 @@ describe('the hosts that a namespace serves alone', () => {
       expect(hostsOfShop(route('shop', 'http', HOST), route('blog', 'https', hostnames))).to.deep.equal([]);
   });
 
-  it('exclude a host on port 443 that another namespace names on port 80, but not for a route without hostnames', () => {
-    expect(hostsOfShop(route('shop', 'https', HOST), route('blog', 'http', HOST))).to.deep.equal([]);
-    expect(hostsOfShop(route('shop', 'https', HOST), route('infra', 'http'))).to.deep.equal([
-      'shop.x.test:443',
-    ]);
+  it('exclude a wildcard on port 80 above a host that another namespace serves on port 443', () => {
+    for (const hostnames of [['*.x.test'], undefined]) {
+      expect(hostsOfShop(route('shop', 'http', hostnames))).to.have.length(1);
+      expect(hostsOfShop(route('shop', 'http', hostnames), route('blog', 'https', HOST))).to.deep.equal([]);
+    }
+  });
+
+  it("include a host on port 443 that the platform's route has on port 80", () => {
+    for (const hostnames of [HOST, undefined])
+      expect(hostsOfShop(route('shop', 'https', HOST), route('infra', 'http', hostnames))).to.deep.equal([
+        'shop.x.test:443',
+      ]);
   });
 });

@@ -95,11 +95,10 @@ describe('kubectl trickster diff', () => {
     expect(await diff(broken)).to.match(/^UNREACHABLE +http:\/\/old\.test.*status 500 \(90%\)/ms);
   });
 
-  it('gives no share to a canary whose Service does not exist', async () => {
-    const orphan = { ...canary(10), spec: { rules: [k8s.ingressRule('old.test', 'missing')] } };
-    expect(await diff(orphan))
-      .to.match(/\(10%\) to Service shop\/a:80$/m)
-      .and.not.to.contain('UNREACHABLE');
+  it('does so even if the canary has all the weight, because it may have no endpoints', async () => {
+    const broken = k8s.ingress('shop/a', { rules: [k8s.ingressRule('old.test', 'missing')] });
+    expect(await diff(k8s.yamlOf([broken, canary(100)]))).to.match(/^UNREACHABLE +http:\/\/old\.test/m);
+    expect(await diff(canary(100))).not.to.contain('UNREACHABLE');
   });
 
   it('refuses input without any object, but accepts objects that the gateway does not read', async () => {

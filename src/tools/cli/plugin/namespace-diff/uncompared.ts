@@ -8,8 +8,9 @@ import {
   controllerOfService,
   isNginxConfigMap,
 } from '../../../../control-plane/apis/ingress/former-controller.js';
-import type { ObjectRef } from '../../../../control-plane/apis/object-ref.js';
-import { readFlag } from '../../../../control-plane/ingress/annotations/annotation-reader.js';
+import { SOLVER_NAMESPACES } from '../../../../control-plane/apis/ingress/implied-names.js';
+import type { Kind } from '../../../../control-plane/apis/kinds.js';
+import { isCanary } from '../../../../control-plane/ingress/canaries.js';
 import { isBad } from '../../../../control-plane/planning/condition-state.js';
 import { partsOf, plannedProblems } from '../../../../control-plane/planning/planned-problems.js';
 import type { Translation } from '../../../../control-plane/translation/translation.js';
@@ -37,7 +38,6 @@ interface Comparison {
   readonly sides: Sides<ClusterSnapshot>;
 }
 
-const CANARY = 'nginx.ingress.kubernetes.io/canary';
 const POLICY_KINDS = [
   'TricksterTrafficPolicy',
   'TricksterCachePolicy',
@@ -64,6 +64,7 @@ export function uncompared(
     ...movedRoutes(routes),
     ...unusedCertificates(namespace, translations),
     ...changedListeners(comparison),
+    ...changedSolverTrust(comparison),
     ...referencesOut(comparison, translations),
     ...referencesIn(comparison),
   ];
@@ -108,13 +109,11 @@ function unservedObjects(
   translations: Sides<Translation>,
 ): readonly Inconclusive[] {
   // A canary has no routes. Its backend is compared as part of the main Ingress.
-  const isCanary = ({ namespace, name }: ObjectRef): boolean =>
-    readFlag(applied.Ingress.get(`${namespace}/${name}`)?.metadata.annotations?.[CANARY] ?? '') === true;
   const accepted = translations
     .flatMap(({ statuses }) => [...statuses])
     .filter(({ object, status }) =>
       status.shape === 'ingress'
-        ? isCanary(object)
+        ? isCanary(applied.Ingress.get(`${object.namespace}/${object.name}`))
         : status.shape === 'policy' &&
           partsOf(status).some(({ conditions }) =>
             conditions.some((one) => one.type === 'Accepted' && !isBad(one)),
@@ -206,6 +205,21 @@ function changedListeners({ applied, sides: [live] }: Comparison): readonly Inco
   return notesOn(
     changed,
     'its address, and the listeners of other namespaces that it may conflict with, are not known',
+  );
+}
+
+function changedSolverTrust({ applied, sides: [live] }: Comparison): readonly Inconclusive[] {
+  const [before, after]: readonly [ObjectMaps, ObjectMaps] = [live, applied];
+  const trustIn = (objects: ObjectMaps, kind: Kind, key: string): string | undefined =>
+    objects[kind].get(key)?.metadata.annotations?.[SOLVER_NAMESPACES];
+  const changed = [...ROUTE_KINDS, 'Ingress' as const].flatMap((kind) =>
+    [...after[kind].keys()]
+      .filter((key) => trustIn(before, kind, key) !== trustIn(after, kind, key))
+      .map((key) => `${kind} ${key}`),
+  );
+  return notesOn(
+    changed,
+    `it changes ${SOLVER_NAMESPACES}, which decides what other namespaces serve on port 80`,
   );
 }
 
