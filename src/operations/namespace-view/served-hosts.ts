@@ -70,25 +70,14 @@ export function exclusiveHosts(
       )
       .map(({ socket, hostname }) => `${socket.key} ${hostname}`),
   ]);
-  const secure = hosts.filter((host) => portOf(host) === HTTPS_PORT && host.hostname !== '');
-  const secureByName = Map.groupBy(secure, ({ socket, hostname }) => `${socket.address} ${hostname}`);
-  // The routes of a host on port 443 decide who serves it on port 80. See `refusalByHttps`.
-  const hasRivalOnHttps = (plain: Host): boolean => {
-    if (portOf(plain) !== HTTP_PORT) return false;
-    const { socket, hostname } = plain;
-    const closest = hostnameChain(hostname).flatMap(
-      (name) => secureByName.get(`${socket.address} ${name}`) ?? [],
+  const overlapping = onOtherPort(hosts);
+  // The routes of a host on port 443 decide who serves it on port 80, and always trust the Gateway's namespace.
+  const hasRivalOnOtherPort = (host: Host): boolean =>
+    overlapping(host).some((other) =>
+      portOf(other) === HTTPS_PORT
+        ? other.hostname !== '' && (other.precedence?.[0] ?? other.routes).some(isForeign)
+        : other.routes.some((key) => isForeign(key) && !isOfGatewayOwner(key)),
     );
-    const isBroad = hostname === '' || hostname.startsWith('*');
-    const below = isBroad
-      ? secure.filter(
-          (one) => one.socket.address === socket.address && coversHostname(hostname, one.hostname),
-        )
-      : [];
-    return [...closest.slice(0, 1), ...below].some(({ routes, precedence }) =>
-      (precedence?.[0] ?? routes).some(isForeign),
-    );
-  };
   const grants = lookupIn(new GrantTable().of(cluster));
   const isAlone = ({ socket, hostname, routes }: Host): boolean => {
     const chain = hostnameChain(hostname);
@@ -104,12 +93,31 @@ export function exclusiveHosts(
     );
   };
   const own = hosts.filter(({ routes }) => routes.some((key) => isInNamespace(key, namespace)));
-  const shared = new Set(own.filter((host) => !isAlone(host) || hasRivalOnHttps(host)).map(nameOf));
+  const shared = new Set(own.filter((host) => !isAlone(host) || hasRivalOnOtherPort(host)).map(nameOf));
   const exclusive = own.filter((host) => !shared.has(nameOf(host)));
   return {
     exclusiveHosts: countRoutes(exclusive.flatMap((host) => routesOn(host, namespace))),
     hasOtherHosts: shared.size > 0,
   };
+}
+
+/** For a host on port 80 or 443, finds the host that gets its requests on the other port, and those below its wildcard. */
+function onOtherPort(hosts: readonly Host[]): (host: Host) => readonly Host[] {
+  const byPort = Map.groupBy(hosts, (host) => `${host.socket.address} ${portOf(host)}`);
+  const byName = Map.groupBy(hosts, (host) => `${host.socket.address} ${portOf(host)} ${host.hostname}`);
+  return (host) => {
+    const { socket, hostname } = host;
+    if (![HTTP_PORT, HTTPS_PORT].includes(portOf(host))) return [];
+    const port = `${socket.address} ${portOf(host) === HTTP_PORT ? HTTPS_PORT : HTTP_PORT}`;
+    const closest = hostnameChain(hostname).flatMap((name) => byName.get(`${port} ${name}`) ?? []);
+    const isBroad = hostname === '' || hostname.startsWith('*');
+    const below = isBroad ? byPort.get(port)?.filter((one) => coversHostname(hostname, one.hostname)) : [];
+    return [...closest.slice(0, 1), ...(below ?? [])];
+  };
+}
+
+function isOfGatewayOwner(route: string): boolean {
+  return isInNamespace(route, parseObjectKey(splitRouteKey(route).gateway).namespace);
 }
 
 function hostsOf({ listeners, virtualHosts }: ProxyConfiguration): readonly Host[] {

@@ -106,13 +106,9 @@ export function diffClusters(
 ): Report {
   const [before, after] = sides;
   const { old, changed, diff } = compareClusters(sides, settings, { ...options, assumesEndpoints: true });
-  // The main backend gets the share of a canary without endpoints, so it must work even behind a weight of 100.
-  const withIdleCanaries = [...after.Ingress.values()].some(isCanary)
-    ? compareClusters(sides, settings, { ...options, assumesEndpoints: false }).diff.findings
-    : [];
-  const isUnreachable = ({ kind }: Finding): boolean => kind === 'unreachable';
-  const known = new Set(diff.findings.filter(isUnreachable).map(({ subject }) => subject));
-  const hidden = withIdleCanaries.filter((one) => isUnreachable(one) && !known.has(one.subject));
+  const findings = [...diff.findings, ...lostWithIdleCanaries(sides, settings, options, diff)].sort(
+    (a, b) => FINDING_KINDS.indexOf(a.kind) - FINDING_KINDS.indexOf(b.kind),
+  );
   const isNothingServed = old.configuration.listeners.length + changed.configuration.listeners.length === 0;
   const unknown = [
     ...namespacesWithUnknownGrants(old, before),
@@ -125,15 +121,33 @@ export function diffClusters(
     ...ofGrants,
     ...(isNothingServed ? [NOTHING_SERVED] : []),
   ];
-  const reported = {
-    ...diff,
-    findings: [...hidden, ...diff.findings],
-    inconclusive: [...notes, ...diff.inconclusive],
-  };
+  const reported = { findings, inconclusive: [...notes, ...diff.inconclusive] };
   return {
     text: printDiff(reported, options.output ?? 'text'),
     exitCode: fails(reported, options.failOn ?? []) ? EXIT.input : EXIT.fine,
   };
+}
+
+/** The main backend gets the share of a canary without endpoints, so it must work even behind a weight of 100. */
+function lostWithIdleCanaries(
+  [before, after]: readonly [ClusterSnapshot, ClusterSnapshot],
+  settings: Options,
+  options: DiffOptions,
+  withReadyCanaries: Diff,
+): readonly Finding[] {
+  if (!after.Ingress.values().some(isCanary)) return [];
+  const idle = (side: ClusterSnapshot): ClusterSnapshot => ({ ...side, EndpointSlice: new Map() });
+  const { diff } = compareClusters([idle(before), idle(after)], settings, {
+    ...options,
+    assumesEndpoints: false,
+  });
+  const lostIn = ({ findings }: Diff): readonly Finding[] =>
+    findings.filter(({ kind }) => kind === 'unreachable');
+  const keyOf = ({ subject, paths }: Finding): string => [subject, ...paths].join(' ');
+  const known = new Set(lostIn(withReadyCanaries).map(keyOf));
+  return lostIn(diff)
+    .filter((finding) => !known.has(keyOf(finding)))
+    .map((finding) => ({ ...finding, message: `${finding.message}, while its canary has no endpoints` }));
 }
 
 function unknownGrantsNote(namespace: string): Inconclusive {

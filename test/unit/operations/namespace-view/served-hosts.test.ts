@@ -57,6 +57,11 @@ describe('the hosts that a namespace serves alone', () => {
     }
   });
 
+  it('exclude a host on port 443 that another team serves on port 80', () => {
+    for (const hostnames of [HOST, ['*.x.test']])
+      expect(hostsOfShop(route('shop', 'https', hostnames), route('blog', 'http', HOST))).to.deep.equal([]);
+  });
+
   it("include a host on port 443 that the platform's route has on port 80", () => {
     for (const hostnames of [HOST, undefined])
       expect(hostsOfShop(route('shop', 'https', HOST), route('infra', 'http', hostnames))).to.deep.equal([
