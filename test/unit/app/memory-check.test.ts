@@ -70,7 +70,7 @@ describe('the memory check', () => {
     };
     const automatic = start(0, 1280);
     await automatic.check.beforeApply(guarded);
-    expect([automatic.pool.workers, automatic.check.problems.length]).to.deep.equal([7, 0]);
+    expect([automatic.pool.workers, automatic.check.problems.length]).to.deep.equal([6, 0]);
     const { check } = start(10, 1280);
     await check.beforeApply(guarded);
     expect(check.problems[0]?.cause).to.include('462 for the firewall');
