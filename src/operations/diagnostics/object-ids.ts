@@ -11,10 +11,9 @@ import {
   routeNameOf,
   shownName,
 } from '../../control-plane/apis/ingress/implied-names.js';
+import { ROUTE_KINDS } from '../../control-plane/apis/gap-scope.js';
 import { type ControlOrigin, originOf } from '../../shared/ir/denials.js';
 import { backendNameOf, backendPortOf } from '../../shared/ir/upstream.js';
-
-const ROUTE_KINDS = ['HTTPRoute', 'GRPCRoute', 'TLSRoute', 'TCPRoute', 'UDPRoute'];
 
 export function objectId({ kind, namespace, name }: Omit<ObjectKey, 'section'>): string {
   return namespace === '' ? `${kind}/${name}` : `${kind}/${namespace}/${name}`;

@@ -7,7 +7,7 @@ import { objectId } from './object-ids.js';
 import { objectSummary } from './related-objects.js';
 import { policySettings } from './settings.js';
 
-const POLICY_KINDS = [
+export const POLICY_KINDS = [
   'TricksterTrafficPolicy',
   'TricksterCachePolicy',
   'BackendTLSPolicy',

@@ -15,6 +15,7 @@ import { isBad } from '../../../../control-plane/planning/condition-state.js';
 import { partsOf, plannedProblems } from '../../../../control-plane/planning/planned-problems.js';
 import type { Translation } from '../../../../control-plane/translation/translation.js';
 import { routeId } from '../../../../operations/diagnostics/object-ids.js';
+import { POLICY_KINDS } from '../../../../operations/diagnostics/policy-index.js';
 import type { GatewayFacts } from '../../../../operations/namespace-view/gateway-facts.js';
 import {
   countRoutes,
@@ -37,14 +38,6 @@ interface Comparison {
   /** The namespace's objects, without stand-ins. */
   readonly sides: Sides<ClusterSnapshot>;
 }
-
-const POLICY_KINDS = [
-  'TricksterTrafficPolicy',
-  'TricksterCachePolicy',
-  'BackendTLSPolicy',
-  'XBackendTrafficPolicy',
-  'XTelemetryPolicy',
-] as const;
 
 export function uncompared(
   comparison: Comparison,
