@@ -107,11 +107,21 @@ export interface PolicyField<Spec = unknown, Settings = unknown> extends SpecChe
   warning?(spec: Spec, policy: object): Message | undefined;
   /** Whether it allows or denies clients by their address alone. It then also applies to TCP, TLS and UDP listeners. */
   checksAddress?(spec: Spec): boolean;
-  /** Whether the field as written changes no request, because all of it is in detect mode. */
-  onlyDetects?(spec: Spec): boolean;
+  /** Set if the field, or each entry of its list, is a rule that can have `mode: detect`. */
+  readonly detectMode?: DetectMode;
   /** The other fields of the policy that this control applies itself, so that they build nothing. */
   absorbs?(settings: NoInfer<Settings>): readonly string[];
   build(settings: NoInfer<Settings>, context: PolicyContext): readonly AccessControl[];
+}
+
+/** How an invalid rule in detect mode is skipped. The functions get the rule as it was written. */
+interface DetectMode {
+  /** Whether the rule may refuse requests in spite of its mode. It is then never skipped. */
+  mayRefuse?(rule: Readonly<Record<string, unknown>>): boolean;
+  /** The part of the rule that applies in either mode, if there is one. */
+  remainder?(rule: Readonly<Record<string, unknown>>): object | undefined;
+  /** For a list: an entry from which `build` makes nothing. It keeps the later rules at their positions. */
+  readonly skippedEntry?: object;
 }
 
 /** Types the functions of a policy field by its schema. */

@@ -1,4 +1,5 @@
 import type { ProblemRecord, WithMessage } from '../../shared/causes/problem-message.js';
+import type { FieldProblem } from './validation/field-problem.js';
 
 /** The parts of Kubernetes' meta/v1 that are read, and the Condition that is written. */
 export interface ObjectMeta {
@@ -30,6 +31,8 @@ export interface KubernetesObject {
   readonly invalidReason?: string;
   /** The policy's invalid fields cannot affect TCP, TLS and UDP routes, so those routes are still served. */
   readonly failsOnlyHttp?: boolean;
+  /** The first problem of each rule in detect mode that was left out of a traffic policy. */
+  readonly skippedRules?: readonly FieldProblem[] | undefined;
   /** A new route that is not served yet, because its policy may still arrive. */
   readonly isPending?: boolean;
   /** A pending route that refuses the requests of its matches, so that no broader route gets them. */

@@ -9,6 +9,7 @@ import { type FieldProblem, itemPath } from '../apis/validation/field-problem.js
 import { textAt } from '../kube/client/json.js';
 import { type FileProblem, problemNameOf } from './file-problem.js';
 import { identify, NO_OBJECT, type RawObject } from './identify.js';
+import { withoutInvalidRules } from './invalid-rules.js';
 import { isUnmarkedUtf16 } from './invisible-mistakes.js';
 import { type ParsedDocument, parseDocuments, segmentsOf } from './parse-document.js';
 import {
@@ -240,6 +241,12 @@ function readObject(raw: RawObject, lineOf: (path: string) => number, builder: R
   const whole = completed(raw, description);
   const parsed = parseObject(description.kind, whole, 'strict');
   if ('problems' in parsed) {
+    const rest = withoutInvalidRules(whole, parsed.problems);
+    if (rest) {
+      for (const problem of rest.skippedRules) report(problem, rest.object);
+      accept(raw, { key: keyOf(rest.object), object: rest.object, lineOf }, builder);
+      return;
+    }
     addFaulty(names, description, builder);
     const object = closingPolicy(whole, parsed.problems);
     for (const problem of parsed.problems) report(problem, object);

@@ -13,6 +13,7 @@ import {
   ROUTE_FIELDS,
   TricksterTrafficPolicySchema,
 } from '../apis/policy/traffic/trickster-traffic-policy.js';
+import { withoutDetectMode } from '../apis/policy/traffic/skipped-rules.js';
 import { ACCESS_ROLES } from '../apis/source-gaps.js';
 import { parseObject } from '../apis/validate.js';
 import { fieldPath, type FieldProblem, itemPath } from '../apis/validation/field-problem.js';
@@ -73,11 +74,16 @@ function mentionsAccessAnnotation(text: unknown, kind: unknown): boolean {
 
 function policyRestricts(raw: RawObject, spec: RawObject, kind: string): boolean {
   if (Object.keys(raw).some((field) => !OBJECT_FIELDS.includes(field))) return true;
-  if (kind === 'TricksterTrafficPolicy')
+  if (kind === 'TricksterTrafficPolicy') {
+    const enforcing = withoutDetectMode(spec);
     return (
-      Object.keys(spec).some(fieldMayRestrict) ||
-      someField(raw, (field) => isAnyOf(field, ACCESS_CONTROL_FIELDS) || /Snippets?$/.test(field))
+      Object.keys(enforcing).some(fieldMayRestrict) ||
+      someField(
+        { ...raw, spec: enforcing },
+        (field) => isAnyOf(field, ACCESS_CONTROL_FIELDS) || /Snippets?$/.test(field),
+      )
     );
+  }
   return (
     mayLimitSharing(spec) ||
     someField(

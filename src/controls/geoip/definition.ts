@@ -2,6 +2,7 @@ import { Type } from '@sinclair/typebox';
 
 import { aboutField, detailed, type Message } from '../../shared/causes/problem-message.js';
 import { atomicList, type Described } from '../../control-plane/apis/schema.js';
+import { defined } from '../../shared/util/collections/collections.js';
 import { inMode, isDetecting } from '../../shared/ir/denials.js';
 import { defineControl, type References, resolvedField, Unresolved } from '../control-definition.js';
 import { badNetworks, enforcementMode, errorStatus, header, networks } from '../schema-parts.js';
@@ -76,7 +77,11 @@ export const geoip = defineControl({
     problems: ({ exceptAddresses = [] }) => badNetworks('spec.geoIP.exceptAddresses', exceptAddresses),
     warning: warningOf,
     checksAddress: (spec) => rulesOf(spec).some(restricts),
-    onlyDetects: (spec) => spec.mode === 'detect' && rulesOf(spec).every((rule) => rule.header === undefined),
+    detectMode: {
+      // The backend trusts the headers, so they are set even if the lists are invalid.
+      remainder: ({ countryHeader, asnHeader }) =>
+        (countryHeader ?? asnHeader) === undefined ? undefined : defined({ countryHeader, asnHeader }),
+    },
     resolve: resolveGeo,
     build: ({ detectingRules, ...settings }, { id }) => {
       const control: GeoControl = { key: `geoip/${id}`, type: 'geoip', ...settings };

@@ -46,11 +46,11 @@ export const headerAcl = defineControl({
       headers.flatMap(({ patterns }, index) =>
         patterns.map((pattern, at) => [`spec.denyHeaders[${index}].patterns[${at}]`, pattern] as const),
       ),
-    onlyDetects: (headers) => headers.every(({ mode }) => mode === 'detect'),
+    detectMode: { skippedEntry: { name: '', patterns: [], mode: 'detect' } },
     build: (headers, { id }) =>
       (['block', 'detect'] as const).flatMap((wanted) => {
         const deny = headers
-          .filter(({ mode = 'block' }) => mode === wanted)
+          .filter(({ mode = 'block', patterns }) => mode === wanted && patterns.length > 0)
           .map(({ name, patterns }) => ({ name, patterns }));
         const acl: HeaderAcl = { key: `header-acl/${id}`, type: 'header-acl', deny };
         return deny.length > 0 ? [inMode(wanted, acl)] : [];

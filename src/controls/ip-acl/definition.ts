@@ -1,7 +1,7 @@
 import { Type } from '@sinclair/typebox';
 
 import { problemWhen } from '../../control-plane/apis/rules/rule.js';
-import { aboutField, atField, detailed, type Message } from '../../shared/causes/problem-message.js';
+import { aboutField, atField, type Message } from '../../shared/causes/problem-message.js';
 import { type Described, objectName, oneOf } from '../../control-plane/apis/schema.js';
 import { formatIp, parseIpRange } from '../../shared/formats/network/ip-range.js';
 import { parseNetworkList } from '../../shared/formats/network/network-list.js';
@@ -211,10 +211,10 @@ export const ipAcl = defineControl({
       yield* badNetworks('spec.ipACL.deny', deny);
     },
     warning: warningOf,
-    onlyDetects: ({ mode }) => mode === 'detect',
+    detectMode: {},
     checksAddress: () => true,
     resolve: resolveIpAcl,
-    build: (settings, { id }) => (settings.isSkipped ? [] : [toIpAcl(`ip-acl/${id}`, settings)]),
+    build: (settings, { id }) => [toIpAcl(`ip-acl/${id}`, settings)],
   }),
   config: configSection({
     section: 'ip_acls',
@@ -258,16 +258,11 @@ function readIpAcl(
   });
 }
 
-interface IpAclSettings extends IpAclInput {
-  /** A list in detect mode lacks its ConfigMap. That must not affect requests, so it is left out. */
-  readonly isSkipped?: true;
-}
-
 /** Adds the networks of the ConfigMaps to the lists. An empty list is still a list: it allows no client. */
 function resolveIpAcl(
   { allowFrom, denyFrom, ...spec }: Described<typeof policySchema>,
   references: References,
-): IpAclSettings {
+): IpAclInput {
   const joined = (list: 'allow' | 'deny', source: typeof allowFrom): IpAclInput => {
     if (!source) return {};
     const field = `spec.ipACL.${list}From`;
@@ -281,13 +276,7 @@ function resolveIpAcl(
       );
     return { [list]: [...(spec[list] ?? []), ...read.networks] };
   };
-  try {
-    return { ...spec, ...joined('allow', allowFrom), ...joined('deny', denyFrom) };
-  } catch (error) {
-    if (spec.mode !== 'detect' || !(error instanceof Unresolved)) throw error;
-    references.reportUnresolved(detailed(error, { effect: 'ignored' }));
-    return { mode: spec.mode, isSkipped: true };
-  }
+  return { ...spec, ...joined('allow', allowFrom), ...joined('deny', denyFrom) };
 }
 
 /** The verdict changes only at the ends of networks, so it is enough to test the addresses around them. */

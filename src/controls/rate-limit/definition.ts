@@ -207,10 +207,12 @@ export const rateLimit = defineControl({
         yield* badNetworks(`${path}.exceptAddresses`, exceptAddresses);
       }
     },
-    onlyDetects: (limits) => limits.every(({ mode }) => mode === 'detect'),
+    detectMode: { skippedEntry: { mode: 'detect' } },
     build: (limits, { id, name }) =>
-      limits.map((limit, index) =>
-        inMode(limit.mode, toRateLimit(`rate-limit/${id}/${index}`, `${name}-${index}`, limit)),
+      limits.flatMap((limit, index) =>
+        (limit.limit ?? limit.connections) === undefined
+          ? []
+          : inMode(limit.mode, toRateLimit(`rate-limit/${id}/${index}`, `${name}-${index}`, limit)),
       ),
   }),
   config: configSection({

@@ -351,6 +351,10 @@ export const waf = defineControl({
     schema: policySchema,
     publicFields: [/^waf\.(?!rules$)/],
     problems: specProblems,
+    detectMode: {
+      mayRefuse: ({ rules = '', rulesFrom }) =>
+        rulesFrom !== undefined || typeof rules !== 'string' || mayBlock('detect', rules),
+    },
     resolve: resolveWaf,
     build: (settings, { id, name }) => {
       const { namespace, name: object } = parseNamespacedName(id);

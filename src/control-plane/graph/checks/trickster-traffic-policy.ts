@@ -1,5 +1,5 @@
 import { aboutField, detailed, type Message } from '../../../shared/causes/problem-message.js';
-import { controlFieldsOf, patternsOfControls } from '../../../controls/definitions.js';
+import { patternsOfControls } from '../../../controls/definitions.js';
 import {
   ACCESS_CONTROL_FIELDS,
   ADDRESS_FIELDS,
@@ -8,18 +8,19 @@ import {
   type TricksterTrafficPolicy,
   TricksterTrafficPolicySchema,
 } from '../../apis/policy/traffic/trickster-traffic-policy.js';
+import {
+  isSkippedEntry,
+  rulePathOf,
+  skipInvalidRules,
+  withoutDetectMode,
+} from '../../apis/policy/traffic/skipped-rules.js';
+import type { FieldProblem } from '../../apis/validation/field-problem.js';
 import type { KubernetesObject } from '../../apis/meta.js';
 import { trafficPolicyProblems } from '../../apis/rules/trickster-traffic-policy.js';
 import type { Libraries } from '../libraries.js';
 import { describeUnreadable, unknownFields } from '../nodes/unsupported-fields.js';
 import { type PolicyTarget, policyTargetsOf } from '../policies/policy-target.js';
 import type { PolicyCheck } from './checked.js';
-import {
-  type FaultyDetection,
-  findFaultyDetections,
-  patternProblems,
-  withoutFaultyDetections,
-} from './faulty-detections.js';
 
 export interface TricksterTrafficCheck extends PolicyCheck {
   readonly targets: readonly PolicyTarget[];
@@ -29,20 +30,29 @@ export interface TricksterTrafficCheck extends PolicyCheck {
   readonly checksAddress: boolean;
   /** Its access controls that need HTTP. */
   readonly httpOnlyFields: readonly string[];
-  readonly faultyDetections: readonly FaultyDetection[];
+  /** For {@link withoutInvalidRules}. */
+  readonly problems: readonly FieldProblem[];
 }
 
 export function checkTricksterTrafficPolicy(
   written: TricksterTrafficPolicy,
   libraries: Libraries,
 ): TricksterTrafficCheck {
-  const faultyDetections = findFaultyDetections(written.spec, libraries);
-  const policy = withoutFaultyDetections(written, faultyDetections);
+  const problems = [
+    ...trafficPolicyProblems(written),
+    ...patternProblems(written, libraries),
+    ...unreadFields(written),
+  ];
+  const policy = withoutInvalidRules(written, problems);
+  const [badPattern] = patternProblems(policy, libraries);
   const targets = policyTargetsOf(policy, TRAFFIC_POLICY_TARGETS);
   return {
     targets,
-    faultyDetections,
-    fault: describeUnknown(policy) ?? findFault(policy, targets) ?? findBadPattern(policy, libraries),
+    problems,
+    fault:
+      describeUnknown(policy) ??
+      findFault(policy, targets) ??
+      (badPattern && aboutField(badPattern.path, badPattern.message)),
     restricts: restrictsAccess(policy),
     checksAddress: mayCheckAddress(policy),
     httpOnlyFields: ACCESS_CONTROL_FIELDS.filter(
@@ -65,10 +75,35 @@ function describeUnknown(policy: KubernetesObject): Message | undefined {
 
 /** A control in detect mode refuses nobody, so its faults must not either. */
 function enforcesAccess(spec: TricksterTrafficPolicy['spec']): boolean {
-  const detecting = controlFieldsOf(spec)
-    .filter(([control, value]) => control.onlyDetects?.(value) === true)
-    .map(([{ field }]) => field);
-  return ACCESS_CONTROL_FIELDS.some((field) => Object.hasOwn(spec, field) && !detecting.includes(field));
+  const enforcing = withoutDetectMode(spec);
+  return ACCESS_CONTROL_FIELDS.some((field) => Object.hasOwn(enforcing, field));
+}
+
+/** The policy as it applies: without the rules in detect mode that have one of the problems, or their unread fields. */
+export function withoutInvalidRules<P extends TricksterTrafficPolicy>(
+  written: P,
+  problems: readonly FieldProblem[],
+): P & KubernetesObject {
+  const policy: P & KubernetesObject = skipInvalidRules(written, problems);
+  if (!policy.skippedRules) return policy;
+  const skipped = new Set(policy.skippedRules.map(({ path }) => rulePathOf(path)));
+  const ofOthers = (paths: readonly string[] = []): readonly string[] =>
+    paths.filter((path) => !skipped.has(rulePathOf(path)));
+  return {
+    ...policy,
+    unsupportedFields: ofOthers(policy.unsupportedFields),
+    prunedFields: ofOthers(policy.prunedFields),
+  };
+}
+
+function unreadFields({
+  unsupportedFields = [],
+  prunedFields = [],
+}: KubernetesObject): readonly FieldProblem[] {
+  return [
+    ...unsupportedFields.map((path) => ({ path, message: 'is not supported' })),
+    ...prunedFields.map((path) => ({ path, message: 'was dropped by an older CRD' })),
+  ];
 }
 
 /** What could not be read may be an address list, unless it is part of another known field. */
@@ -105,7 +140,8 @@ function describePruned({ prunedFields = [] }: KubernetesObject): Message | unde
 
 /** What this version of the CRD would have refused. */
 function findFault(policy: TricksterTrafficPolicy, targets: readonly PolicyTarget[]): Message | undefined {
-  for (const { path, message } of trafficPolicyProblems(policy)) return aboutField(path, message);
+  for (const { path, message } of trafficPolicyProblems(policy))
+    if (!isSkippedEntry(policy, path)) return aboutField(path, message);
   const listeners = targets.findIndex(
     ({ kind, sectionName }) => kind === 'ListenerSet' || (kind === 'Gateway' && sectionName !== undefined),
   );
@@ -118,7 +154,8 @@ function findFault(policy: TricksterTrafficPolicy, targets: readonly PolicyTarge
   return targets.find(({ fault }) => fault !== undefined)?.fault;
 }
 
-function findBadPattern({ spec }: TricksterTrafficPolicy, libraries: Libraries): Message | undefined {
-  const [bad] = patternProblems(patternsOfControls(spec), libraries);
-  return bad && aboutField(bad.path, bad.message);
+function* patternProblems({ spec }: TricksterTrafficPolicy, libraries: Libraries): Generator<FieldProblem> {
+  for (const [path, pattern] of patternsOfControls(spec))
+    if (libraries.regexProblem(pattern) !== undefined)
+      yield { path, message: libraries.regexSizeProblem(pattern) ?? 'is not a valid RE2 expression' };
 }

@@ -1,6 +1,13 @@
 import { detailed, type Message } from '../../../../shared/causes/problem-message.js';
-import { type PolicyOf, type SettingsByField, Unresolved } from '../../../../controls/control-definition.js';
+import {
+  type PolicyField,
+  type PolicyOf,
+  type SettingsByField,
+  Unresolved,
+} from '../../../../controls/control-definition.js';
 import { controlFieldsOf, type KnownControl, secretsOfPolicy } from '../../../../controls/definitions.js';
+import { defined } from '../../../../shared/util/collections/collections.js';
+import { withoutDetectMode } from '../../../apis/policy/traffic/skipped-rules.js';
 import { isImplied } from '../../../apis/ingress/implied-names.js';
 import {
   ROUTE_FIELDS,
@@ -42,16 +49,28 @@ export function readTrafficSettings(policy: TricksterTrafficPolicy, scope: Scope
   );
   try {
     const resolved = controlFieldsOf(spec).map(
-      ([control, value]) => [control.field, control.resolve?.(value, references) ?? value] as const,
+      ([control, value]) => [control.field, resolveField(control, value, references)] as const,
     );
     const written = Object.entries(spec).filter(([name]) => ROUTE_FIELDS.includes(name));
     const settings = {
-      ...Object.fromEntries([...written, ...resolved]),
+      ...defined(Object.fromEntries([...written, ...resolved])),
       ...(spec.backends && { backends: settingsOfBackends(spec.backends, isImplied(policy.metadata)) }),
     };
     return { settings, skipped: references.skipped, missing: references.missing };
   } catch (error) {
     if (error instanceof Unresolved) return { settings: {}, unresolved: detailed(error) };
     throw error;
+  }
+}
+
+/** Undefined for a rule in detect mode that cannot be resolved, because its fault must not affect requests. */
+function resolveField(control: PolicyField, value: unknown, references: PolicyReferences): unknown {
+  try {
+    return control.resolve?.(value, references) ?? value;
+  } catch (error) {
+    if (!(error instanceof Unresolved) || control.field in withoutDetectMode({ [control.field]: value }))
+      throw error;
+    references.reportUnresolved(detailed(error, { effect: 'ignored' }));
+    return undefined;
   }
 }

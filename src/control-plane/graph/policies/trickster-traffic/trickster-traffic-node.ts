@@ -1,16 +1,16 @@
-import { aboutField, type Message, problemsIn } from '../../../../shared/causes/problem-message.js';
+import { aboutField, detailed, type Message, problemsIn } from '../../../../shared/causes/problem-message.js';
 import { ADDRESS_CONTROLS, controlFieldsOf } from '../../../../controls/definitions.js';
 import { namesApplication } from '../../../../shared/formats/credentials/claim-checks.js';
 import { parseSize } from '../../../../shared/util/text/size.js';
 import { isImplied } from '../../../apis/ingress/implied-names.js';
-import type { Condition } from '../../../apis/meta.js';
+import type { Condition, KubernetesObject } from '../../../apis/meta.js';
 import { type ObjectRef, objectRefOf } from '../../../apis/object-ref.js';
 import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
 import type { Checked } from '../../checks/checked.js';
-import { withoutFaultyDetections } from '../../checks/faulty-detections.js';
 import {
   checkTricksterTrafficPolicy,
   type TricksterTrafficCheck,
+  withoutInvalidRules,
 } from '../../checks/trickster-traffic-policy.js';
 import { tricksterTrafficConditions } from '../../conditions/trickster-traffic-policy.js';
 import type { Aged } from '../../conflicts/aged.js';
@@ -60,7 +60,7 @@ export function resolveTricksterTraffic(
   scope: Scope,
 ): TricksterTrafficNode {
   const check = written.check ?? checkTricksterTrafficPolicy(written, scope.libraries);
-  const policy = withoutFaultyDetections(written, check.faultyDetections);
+  const policy = withoutInvalidRules(written, check.problems);
   const { metadata } = policy;
   const { targets, restricts, checksAddress, httpOnlyFields } = check;
   const { settings, unresolved, skipped = [], missing = unresolved } = readTrafficSettings(policy, scope);
@@ -89,10 +89,7 @@ export function resolveTricksterTraffic(
     httpOnlyFields,
     bodyCaps: findBodyCaps(policy, scope.settings),
     warnings: audienceWarnings(policy.spec),
-    ineffective: ineffectiveParts(policy, fault, [
-      ...check.faultyDetections.map(({ message }) => message),
-      ...skipped,
-    ]),
+    ineffective: ineffectiveParts(policy, fault, [...describeSkipped(policy), ...skipped]),
     closes: restricts && fault !== undefined,
     ...(unresolved !== undefined && addressPartOf({ ...policy, check }, scope)),
   };
@@ -108,6 +105,12 @@ function addressPartOf(
   if (own.length === 0 || own.length === controlFieldsOf(spec).length) return {};
   const part = resolveTricksterTraffic({ ...policy, spec: Object.fromEntries(own) }, scope);
   return part.closes ? {} : { forStreams: part };
+}
+
+function describeSkipped({ skippedRules = [] }: KubernetesObject): readonly Message[] {
+  return skippedRules.map(({ path, message }) =>
+    detailed(aboutField(path, `${message}, so this rule in detect mode is skipped`), { effect: 'ignored' }),
+  );
 }
 
 type Spec = TricksterTrafficPolicy['spec'];
