@@ -2,12 +2,13 @@ import type { VNode } from 'preact';
 
 import {
   type Detection,
+  type LeadingRow,
   leadingRows,
   NO_DETECTIONS,
-  shareText,
+  resultLines,
+  settingsText,
 } from '../../src/operations/management/api/detections.js';
 import { ageText } from '../../src/operations/management/api/format.js';
-import type { LeadingCount } from '../../src/shared/util/collections/leading-counts.js';
 import { Card, Empty, Failure, isRoute, ObjectName, Table } from '../components/parts.js';
 import { useJson } from '../data/use-polling.js';
 
@@ -31,11 +32,20 @@ export function DetectionsView(): VNode {
 }
 
 function DetectionCard({ detection }: { detection: Detection }): VNode {
-  const { policy, control, sinceMs, detected, clients, keys, routes } = detection;
+  const { policy, control, sinceMs, detected, clients, keys, routes, settings, problems } = detection;
   const period = sinceMs === undefined ? '' : `in the last ${ageText((Date.now() - sinceMs) / 1000)}`;
   return (
     <Card title={`${policy} ${control}`} hint={period}>
-      <p>{shareText(detection)}</p>
+      {settings && (
+        <p class="muted">
+          <ObjectName id={`TricksterTrafficPolicy/${policy}`} /> {settingsText(detection)}
+        </p>
+      )}
+      {resultLines(detection).map((line) => (
+        <p key={line} class={problems?.includes(line) ? 'problem' : undefined}>
+          {line}
+        </p>
+      ))}
       {detected > 0 && <Leading title="Client" rows={leadingRows(clients, detected)} />}
       {keys.length > 0 && <Leading title="Key" rows={leadingRows(keys, detected)} />}
       {detected > 0 && <Leading title="Route" rows={leadingRows(routes, detected)} />}
@@ -43,14 +53,14 @@ function DetectionCard({ detection }: { detection: Detection }): VNode {
   );
 }
 
-function Leading({ title, rows }: { title: string; rows: readonly LeadingCount[] }): VNode {
-  const nameCell = ({ name }: LeadingCount): VNode =>
+function Leading({ title, rows }: { title: string; rows: readonly LeadingRow[] }): VNode {
+  const nameCell = ({ name }: LeadingRow): VNode =>
     title === 'Route' && isRoute(name) ? <ObjectName id={name} /> : <span class="mono">{name}</span>;
   return (
     <Table
       columns={[
         { title, style: 'wide', cell: nameCell },
-        { title: 'Requests', style: 'number', cell: ({ count }) => count },
+        { title: 'Requests', style: 'number', cell: ({ requests }) => requests },
       ]}
       rows={rows}
       keyOf={({ name }) => name}

@@ -129,8 +129,25 @@ export async function checkDetections({ page, gateway, check, open, screenshot }
     await screenshot('detections');
     await page.getByRole('link', { name: 'default/tried' }).click();
     await shows(page, 'main', 'tried.localhost', 'rate limit in detect mode');
-    gateway.writeObjects('detections.yaml', '# No objects\n');
   });
+  await check(
+    'a card has the settings and a link to the policy, and says that its rule is broken',
+    async () => {
+      await open('detections');
+      await shows(page, 'main', 'limit: 1; window: 24h');
+      await page.getByRole('link', { name: 'default/trial' }).click();
+      await shows(page, 'main', 'rateLimits[0].limit');
+      const route = httpRoute('tried', 'tried.localhost', [rule('all', '/', ['web'])]);
+      const rateLimits = [{ limit: 1, window: '1d', mode: 'detect' }];
+      gateway.writeObjects(
+        'detections.yaml',
+        k8s.yamlOf([route, k8s.trafficPolicy('default/trial', 'tried', { rateLimits })]),
+      );
+      await open('detections');
+      await shows(page, '.card .problem', 'spec.rateLimits[0].window', 'is skipped');
+      gateway.writeObjects('detections.yaml', '# No objects\n');
+    },
+  );
 }
 
 export async function checkViews(session: Session): Promise<void> {

@@ -22,6 +22,7 @@ import { connectFiles } from './environment/connect-files.js';
 import { readDefaultCertificate } from '../control-plane/secrets/default-certificate.js';
 import { replicaName } from './environment/replica-name.js';
 import { awaitShutdownDelay, usesHostNetwork } from './shutdown-delay.js';
+import type { DenialHistory } from '../operations/diagnostics/denial-history.js';
 import { DemoOrigin } from './demo-origin.js';
 import { openManagementPort, openMetricsPort } from './management-port.js';
 import { createMemoryCheck, type MemoryCheck } from './memory-check.js';
@@ -126,6 +127,7 @@ export class GatewayProcess {
   #origin: DemoOrigin | undefined;
   #nginx: NginxMetrics | undefined;
   #outcome: PassOutcome | undefined;
+  #denials: DenialHistory | undefined;
   #problems: readonly Problem[] = [];
   #gaps: readonly SourceGap[] = [];
 
@@ -343,6 +345,7 @@ export class GatewayProcess {
       sessionKeys: () => this.#sessionKeys,
     });
     this.#endpoints.push(managementPort);
+    this.#denials = managementPort.denials;
     this.#runQueries(managementPort.responder);
     const { ingress } = kubernetes;
     // As in ingress-nginx, only the leader reports certificates. Standalone and read-only replicas have no leader.
@@ -427,6 +430,7 @@ export class GatewayProcess {
   #publish(outcome: PassOutcome): void {
     const { kubernetes } = this.#options$.value;
     this.#outcome = outcome;
+    this.#denials?.follow();
     this.#certificates.update(outcome.configuration.certificates, this.#container.get(TOKENS.Clock).now());
     if (outcome.result) {
       this.#readiness.programmed();

@@ -85,7 +85,12 @@ export async function openManagementPort(
   container: Container,
   options: ManagementOptions,
   state: ProcessState,
-): Promise<Pick<ManagementServer, 'port' | 'close'> & { readonly responder: QueryResponder }> {
+): Promise<
+  Pick<ManagementServer, 'port' | 'close'> & {
+    readonly responder: QueryResponder;
+    readonly denials: DenialHistory;
+  }
+> {
   const engine = container.get(TOKENS.Engine);
   const clock = container.get(TOKENS.Clock);
   const firewall = new WafHistory(engine.bus, container.get(TOKENS.Metrics));
@@ -105,7 +110,7 @@ export async function openManagementPort(
     now: () => clock.now(),
   });
   const advisor = createAdvisor(container, name, state);
-  const denials = createDenialHistory(container, state);
+  const denials = new DenialHistory(engine.bus, container.get(TOKENS.Metrics), state.outcome);
   const version = productVersion();
   const startedAtMs = clock.now();
   const server = await ManagementServer.listen({
@@ -173,6 +178,7 @@ export async function openManagementPort(
   const sources = { diagnostics, cache, tail, advisor, statuses: state.statuses, served: state.outcome };
   return {
     ...withSampling(server, [history, responses, top, outages]),
+    denials,
     responder: new NamespaceResponder({
       ...sources,
       history: tailHistory,
@@ -221,12 +227,6 @@ export function openMetricsPort(
 
 function portAdvice(section: 'mgmt' | 'metrics'): string {
   return `Set ${section}.listen_port or ${section}.listen_address in the configuration file, or --${section}-port of the proxy command.`;
-}
-
-function createDenialHistory(container: Container, { outcome }: ProcessState): DenialHistory {
-  const { bus } = container.get(TOKENS.Engine);
-  const controls = () => outcome()?.configuration.accessControls ?? [];
-  return new DenialHistory(bus, container.get(TOKENS.Metrics), controls);
 }
 
 function cacheViewOf(container: Container): CacheView {

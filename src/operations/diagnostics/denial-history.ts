@@ -2,16 +2,20 @@ import type { MessageBus } from '../../engine/base/threads/message-bus.js';
 import { type DenialBatch, detectionIdOf } from '../../engine/pipeline/access/denial-recorder.js';
 import { DENIAL_BATCHES } from '../../engine/runtime/data-plane/topics.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
-import { isDetecting, LEADING_SIZE } from '../../shared/ir/denials.js';
+import { type ControlOrigin, isDetecting, LEADING_SIZE } from '../../shared/ir/denials.js';
 import type { Metrics } from '../../shared/telemetry/metrics.js';
-import { LeadingCounts } from '../../shared/util/collections/leading-counts.js';
+import { compareText } from '../../shared/util/collections/collections.js';
+import { type LeadingCount, LeadingCounts } from '../../shared/util/collections/leading-counts.js';
 import type { List } from '../../shared/util/collections/list.js';
 import { perObject } from '../../shared/util/lazy.js';
 import { type Detection, mergeDetections } from '../management/api/detections.js';
+import type { Served } from './diagnostics.js';
 import { routeId, shownOrigin } from './object-ids.js';
+import { type WrittenDetection, writtenDetections } from './written-detections.js';
 
-/** A batch can arrive before its configuration is reported as served, so figures are not dropped at once. */
-const GRACE_MS = 60_000;
+/** The leading names that a report has of each list. */
+const REPORTED_NAMES = 200;
+const UNUSED = 'It applies to no route.';
 
 class Figures {
   readonly sinceMs = Date.now();
@@ -36,35 +40,62 @@ const detectingOf = perObject(
 /** What the controls of all workers have refused, as a metric, and whom those in detect mode would refuse. */
 export class DenialHistory {
   readonly #metrics: Metrics;
-  readonly #controls: () => List<AccessControl>;
+  readonly #served: () => Served | undefined;
   /** By `detectionIdOf`. */
   readonly #figures = new Map<string, SplitFigures>();
 
-  constructor(bus: MessageBus, metrics: Metrics, controls: () => List<AccessControl>) {
+  constructor(bus: MessageBus, metrics: Metrics, served: () => Served | undefined) {
     this.#metrics = metrics;
-    this.#controls = controls;
+    this.#served = served;
     bus.subscribe(DENIAL_BATCHES, (batch) => {
       this.#count(batch);
       this.#add(batch);
     });
   }
 
-  /** What each control has detected on all routes. */
+  /** Call it for each new configuration. A rule that changes and changes back then starts anew too. */
+  follow(): void {
+    for (const id of this.#figures.keys()) if (!this.#detecting().has(id)) this.#figures.delete(id);
+  }
+
+  /** What each rule has detected on all routes. */
   all(): readonly Detection[] {
-    return this.#detecting().flatMap(([id, key]) =>
-      mergeDetections([true, false].map((isOwn) => [detectionOf(key, this.#figures.get(id)?.get(isOwn))])),
+    return this.#report(
+      [true, false],
+      () => true,
+      () => true,
     );
   }
 
-  /** What the selected controls have detected on the routes in the namespace of their policy. */
-  onOwnRoutes(isSelected: (key: string) => boolean): readonly Detection[] {
-    return this.#detecting()
-      .filter(([, key]) => isSelected(key))
-      .map(([id, key]) => detectionOf(key, this.#figures.get(id)?.get(true)));
+  /** What the policies of a namespace have detected on its routes. `isSelected` gets the key of a control. */
+  onOwnRoutes(namespace: string, isSelected: (key: string) => boolean): readonly Detection[] {
+    return this.#report([true], isSelected, (policy) => policy.startsWith(`${namespace}/`));
   }
 
-  #detecting(): readonly (readonly [id: string, key: string])[] {
-    return [...detectingOf(this.#controls())].sort(([, a], [, b]) => a.localeCompare(b));
+  #report(
+    parts: readonly boolean[],
+    hasControl: (key: string) => boolean,
+    hasPolicy: (policy: string) => boolean,
+  ): readonly Detection[] {
+    const served = this.#served();
+    const running = [...this.#detecting()]
+      .filter(([, key]) => hasControl(key))
+      .flatMap(([id, key]) =>
+        mergeDetections(
+          parts.map((isOwn) => [detectionOf(shownOrigin(key), this.#figures.get(id)?.get(isOwn))]),
+        ),
+      );
+    const written = served ? writtenDetections(served).filter(({ policy }) => hasPolicy(policy)) : [];
+    const byName = new Map(written.map((rule) => [nameOf(rule), rule]));
+    const names = new Set(running.map(nameOf));
+    return [
+      ...running.map((detection) => withRule(detection, byName.get(nameOf(detection)))),
+      ...written.filter((rule) => !names.has(nameOf(rule))).map(unappliedRule),
+    ].sort((a, b) => compareText(nameOf(a), nameOf(b)));
+  }
+
+  #detecting(): ReadonlyMap<string, string> {
+    return detectingOf(this.#served()?.configuration.accessControls ?? []);
   }
 
   #count({ key, routes, detection }: DenialBatch): void {
@@ -75,8 +106,9 @@ export class DenialHistory {
   }
 
   #add({ routes, detection }: DenialBatch): void {
-    if (!detection) return;
-    const split = this.#figures.get(detection.id) ?? this.#begin(detection.id);
+    // The last batch of a rule arrives after its change.
+    if (!detection || !this.#detecting().has(detection.id)) return;
+    const split = this.#figures.getOrInsertComputed(detection.id, () => new Map());
     const figures = split.getOrInsertComputed(detection.isOwn, () => new Figures());
     figures.checked += detection.checked;
     for (const [route, count] of routes) {
@@ -86,28 +118,31 @@ export class DenialHistory {
     for (const { name, count } of detection.clients) figures.clients.add(name, count);
     for (const { name, count } of detection.keys) figures.keys.add(name, count);
   }
-
-  /** Also drops the figures of controls that have changed or are gone. */
-  #begin(id: string): SplitFigures {
-    const served = detectingOf(this.#controls());
-    for (const [other, split] of this.#figures)
-      if (!served.has(other) && split.values().some(({ sinceMs }) => Date.now() - sinceMs > GRACE_MS))
-        this.#figures.delete(other);
-    const split: SplitFigures = new Map();
-    this.#figures.set(id, split);
-    return split;
-  }
 }
 
-function detectionOf(key: string, figures: Figures | undefined): Detection {
+function nameOf({ policy, control }: ControlOrigin): string {
+  return `${policy} ${control}`;
+}
+
+function detectionOf({ policy, control }: ControlOrigin, figures?: Figures): Detection {
   const { sinceMs, checked, detected, routes, clients, keys } = figures ?? new Figures();
+  const leading = (counts: LeadingCounts): readonly LeadingCount[] => counts.list().slice(0, REPORTED_NAMES);
   return {
-    ...shownOrigin(key),
-    ...(figures && { sinceMs }),
-    checked,
-    detected,
-    routes: routes.list(),
-    clients: clients.list(),
-    keys: keys.list(),
+    ...{ policy, control, ...(figures && { sinceMs }), checked, detected },
+    ...{ routes: leading(routes), clients: leading(clients), keys: leading(keys) },
   };
+}
+
+function withRule(detection: Detection, rule: WrittenDetection | undefined): Detection {
+  if (!rule) return detection;
+  const { settings, problems } = rule;
+  return { ...detection, settings, ...(problems.length > 0 && { problems }) };
+}
+
+function unappliedRule(rule: WrittenDetection): Detection {
+  const { problems, otherProblems } = rule;
+  return withRule(detectionOf(rule), {
+    ...rule,
+    problems: problems.length > 0 ? problems : [UNUSED, ...otherProblems],
+  });
 }

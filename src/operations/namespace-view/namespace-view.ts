@@ -137,10 +137,10 @@ export class NamespaceView {
   /** A policy on a shared Gateway or ListenerSet also checks the clients of other namespaces. Those are left out. */
   detections(): readonly Detection[] {
     return this.#all.denials
-      .onOwnRoutes(this.#isOwnControl)
-      .map(({ policy, control, sinceMs, checked, detected, routes, clients, keys }) => ({
+      .onOwnRoutes(this.#namespace, this.#isOwnControl)
+      .map(({ policy, control, sinceMs, checked, detected, routes, clients, keys, settings, problems }) => ({
         ...{ policy, control, checked, detected, routes, clients, keys },
-        ...defined({ sinceMs }),
+        ...defined({ sinceMs, settings, problems: problems?.map((text) => this.#names.withhold(text)) }),
       }));
   }
 

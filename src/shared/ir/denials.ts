@@ -37,4 +37,4 @@ export function inMode<C extends DetectableControl>(mode: 'block' | 'detect' | u
 }
 
 /** The `size` of the `LeadingCounts` of clients and keys. */
-export const LEADING_SIZE = 100;
+export const LEADING_SIZE = 500;

@@ -2,13 +2,14 @@ import {
   type Detection,
   leadingRows,
   NO_DETECTIONS,
-  shareText,
+  resultLines,
+  settingsText,
 } from '../../operations/management/api/detections.js';
 import { ageText } from '../../operations/management/api/format.js';
 import type { LeadingCount } from '../../shared/util/collections/leading-counts.js';
 import { usageError } from '../../shared/util/errors.js';
 import { type ManagementAccess, queryManagement } from './query-management.js';
-import { table } from './terminal-text.js';
+import { printable, table } from './terminal-text.js';
 
 export interface DetectionsOptions {
   readonly output: 'text' | 'json';
@@ -41,10 +42,12 @@ function describeDetection(detection: Detection, nowMs: number): string {
   const list = (title: string, counts: readonly LeadingCount[]): string =>
     table(
       ['requests', title],
-      leadingRows(counts, detected).map(({ name, count }) => [String(count), name]),
+      leadingRows(counts, detected).map(({ name, requests }) => [requests, name]),
     );
   return [
-    `${policy} ${control}${period}\n${shareText(detection)}\n`,
+    [`${policy} ${control}${period}`, settingsText(detection), ...resultLines(detection)]
+      .flatMap((line) => (line === '' ? [] : `${printable(line)}\n`))
+      .join(''),
     list('client', clients),
     keys.length > 0 ? list('key', keys) : '',
     list('route', routes),

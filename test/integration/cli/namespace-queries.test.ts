@@ -160,7 +160,7 @@ describe('kubectl trickster -n', function () {
       (await detectionsCommand('shop/limits', { ...operator, output: 'text' })).includes('2 of 2'),
     );
     expect(await detectionsCommand('limits', { ...team, namespace: 'shop', output: 'text' })).to.match(
-      /shop\/limits ipACL.*\nIt would have refused 2 of 2 [^]* 2 {2}127\.0\.0\.1/,
+      /shop\/limits ipACL.*\ndeny: .*\nIt would have refused 2 of 2 [^]* 2 {2}127\.0\.0\.1/,
     );
   });
 

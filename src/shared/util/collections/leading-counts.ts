@@ -3,34 +3,44 @@ export interface LeadingCount {
   readonly count: number;
 }
 
+interface Counter {
+  count: number;
+  /** The most occurrences that the name can have had before it got this counter. */
+  readonly missed: number;
+}
+
 /**
- * Finds the most frequent names of a stream in bounded memory, with the Misra-Gries algorithm. Counts are exact up to
- * twice `size` different names. Beyond that they are lower bounds, too low by at most the total divided by `size`.
+ * Finds the most frequent names of a stream in bounded memory, with a variant of lossy counting. Counts are exact up to
+ * twice `size` different names. Beyond that they are lower bounds, too low by at most the total divided by `size`. A name
+ * loses occurrences only when it is evicted, so the count of one that always leads stays exact.
  */
 export class LeadingCounts {
   readonly #size: number;
-  readonly #counts = new Map<string, number>();
+  readonly #counters = new Map<string, Counter>();
+  /** No name without a counter has occurred more often. */
+  #floor = 0;
 
   constructor(size: number) {
     this.#size = size;
   }
 
   add(name: string, count = 1): void {
-    this.#counts.set(name, (this.#counts.get(name) ?? 0) + count);
-    if (this.#counts.size > 2 * this.#size) this.#shrink();
+    const counter = this.#counters.get(name);
+    if (counter) counter.count += count;
+    else this.#counters.set(name, { count, missed: this.#floor });
+    if (this.#counters.size > 2 * this.#size) this.#shrink();
   }
 
   /** The highest count first. */
   list(): readonly LeadingCount[] {
-    return Array.from(this.#counts, ([name, count]) => ({ name, count })).sort(byCount);
+    return Array.from(this.#counters, ([name, { count }]) => ({ name, count })).sort(byCount);
   }
 
   #shrink(): void {
-    const deducted = [...this.#counts.values()].sort((a, b) => b - a)[this.#size] ?? 0;
-    for (const [name, count] of this.#counts) {
-      if (count > deducted) this.#counts.set(name, count - deducted);
-      else this.#counts.delete(name);
-    }
+    const highest = Array.from(this.#counters.values(), ({ count, missed }) => count + missed);
+    this.#floor = highest.sort((a, b) => b - a)[this.#size] ?? 0;
+    for (const [name, { count, missed }] of this.#counters)
+      if (count + missed <= this.#floor) this.#counters.delete(name);
   }
 }
 
