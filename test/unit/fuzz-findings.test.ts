@@ -6,6 +6,7 @@ import { type Target, type TargetName, TARGETS } from '../support/fuzz/target.js
 
 const FAULTS: readonly (readonly [title: string, target: TargetName, input: string])[] = [
   ['DATA before HEADERS', 'http2-backend', '\0\0\x01\x01a'],
+  ['a body of one empty DATA frame', 'http2-client', '\x01\x04\x01\x06\x83\x87\x84\x01\x01a\0\x01\x01\0'],
   ['a status that is no number', 'annotations', 'configuration-snippet=more_set_headers -s 4x4 "A: b";'],
 ];
 

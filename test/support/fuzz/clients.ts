@@ -145,6 +145,13 @@ const { FLAG_END_HEADERS: END_HEADERS, FLAG_END_STREAM: END_STREAM } = h2;
 const headers = (flags: number, fields: readonly Field[]): string =>
   shortFrame(h2.HEADERS, END_HEADERS | flags, 1, literalBlock(fields, true));
 
+/** An empty body gets `content-length: 0` if its end arrives with the head, and is chunked otherwise. Both are right. */
+function withoutEmptyFraming(request: RecordedRequest): RecordedRequest {
+  if (request.body !== '') return request;
+  const forwarded = request.forwarded?.replace(/^(?:content-length: 0|transfer-encoding: chunked)\r\n/m, '');
+  return { ...request, contentLength: 0, forwarded };
+}
+
 export const HTTP2_CLIENT: Target = {
   ...LIMITS,
   seeds: [
@@ -187,7 +194,11 @@ export const HTTP2_CLIENT: Target = {
     const requests = serveHttp2([frames]);
     // An error later in the same read may cost a request that smaller reads have delivered.
     const split = serveHttp2(inPieces(frames));
-    assert.deepEqual(split.slice(0, requests.length), requests, SPLIT);
+    assert.deepEqual(
+      split.slice(0, requests.length).map(withoutEmptyFraming),
+      requests.map(withoutEmptyFraming),
+      SPLIT,
+    );
     split.forEach(checkForwarding);
   },
 };
