@@ -8,7 +8,7 @@ import {
   type ParameterProblem,
   parseClassParameters,
 } from '../control-plane/graph/nodes/class-parameters.js';
-import { TRACES_PATH } from '../shared/telemetry/tracing/signals.js';
+import { LOGS_PATH, TRACES_PATH } from '../shared/telemetry/tracing/signals.js';
 import { messageOf, OperatorError } from '../shared/util/errors.js';
 import { configuredNames } from './configured-names.js';
 import { type OptionValues, readOptionValues } from './option-values.js';
@@ -75,7 +75,10 @@ function* logExportConflicts({
   if (options?.provider !== 'otlp')
     yield { key, problem: 'must name an entry of tracing with provider: otlp' };
   else if (!new URL(options.endpoint).pathname.endsWith(TRACES_PATH))
-    yield { key, problem: `needs a tracer whose endpoint has no path, or one that ends in ${TRACES_PATH}` };
+    yield {
+      key,
+      problem: `needs a tracer whose endpoint has no path, or one that ends in ${TRACES_PATH} or ${LOGS_PATH}`,
+    };
 }
 
 /** Finds conflicts between keys that are valid individually. */

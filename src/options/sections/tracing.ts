@@ -1,4 +1,4 @@
-import { TRACES_PATH } from '../../shared/telemetry/tracing/signals.js';
+import { LOGS_PATH, TRACES_PATH } from '../../shared/telemetry/tracing/signals.js';
 import type { TracerOptions } from '../../shared/telemetry/tracing/span.js';
 import { list, named, section, value } from '../../shared/formats/options/fields.js';
 import {
@@ -11,13 +11,15 @@ import {
   readTimeLimit,
 } from '../../shared/formats/options/readers.js';
 
-/** Reads the collector's address: `host:port` as in Trickster, or a full URL. */
+/** Reads the collector's address: `host:port` as in Trickster, or a full URL. Returns the URL for spans. */
 const readEndpoint: Reader<string> = (given) => {
   const text = typeof given === 'string' ? given : '';
   const url = URL.parse(text.includes('://') ? text : `http://${text}`);
   if (url?.protocol !== 'http:' && url?.protocol !== 'https:')
     return { problem: 'must be the address of a collector, such as http://collector:4318 or collector:4318' };
   if (url.pathname === '/') url.pathname = TRACES_PATH;
+  else if (url.pathname.endsWith(LOGS_PATH))
+    url.pathname = url.pathname.slice(0, -LOGS_PATH.length) + TRACES_PATH;
   return { value: url.href };
 };
 
@@ -34,7 +36,8 @@ const tracerSection = section(
     }),
     endpoint: value(readEndpoint, {
       default: 'http://localhost:4318',
-      meaning: "The collector's URL. The path defaults to `/v1/traces`.",
+      meaning:
+        "The collector's URL. The path defaults to `/v1/traces`. If it ends in that or in `/v1/logs`, spans go to the former and log records to the latter.",
     }),
     service_name: value(readName, { default: 'trickster', meaning: 'The `service.name` of the spans.' }),
     timeout: value(readTimeLimit, { default: '10s', meaning: 'The timeout for exporting a batch.' }),

@@ -2,6 +2,7 @@ import { expect } from 'chai';
 
 import { DEFAULT_LISTENER_SETTINGS } from '../../../src/shared/ir/listener.js';
 import { parseOptions } from '../../../src/options/parse-options.js';
+import { LOG_SIGNAL, SPAN_SIGNAL } from '../../../src/shared/telemetry/tracing/signals.js';
 
 describe('parseOptions', () => {
   it('returns all defaults for an empty file', () => {
@@ -18,6 +19,20 @@ describe('parseOptions', () => {
     expect(options.caches['default']?.maxSizeBytes).to.equal(512 * 1024 * 1024);
     expect(options.purge.tagFields).to.deep.equal(['cache-tag', 'surrogate-key']);
     expect(options.listeners['default']).to.deep.equal(DEFAULT_LISTENER_SETTINGS);
+  });
+
+  it("sends each signal to its own path, whichever of them ends a tracer's endpoint", () => {
+    const urlsOf = (path: string): readonly string[] => {
+      const text = `{access_log: {tracing_name: a}, tracing: {a: {provider: otlp, endpoint: 'a.test${path}'}}}`;
+      const { endpoint } = parseOptions(text, 'test').tracing['a']!;
+      return [SPAN_SIGNAL.urlOf(endpoint), LOG_SIGNAL.urlOf(endpoint)];
+    };
+    for (const path of ['/otlp/v1/logs?b=c', '/otlp/v1/traces?b=c'])
+      expect(urlsOf(path)).to.deep.equal([
+        'http://a.test/otlp/v1/traces?b=c',
+        'http://a.test/otlp/v1/logs?b=c',
+      ]);
+    expect(() => urlsOf('/otlp')).to.throw('ends in /v1/traces or /v1/logs');
   });
 
   it('ignores the published Service while the gateway is read-only', () => {

@@ -5,6 +5,7 @@ import { logRecordToProtobuf, spanToProtobuf, toProtobufRequest } from './otlp-p
 import type { Span, TracerOptions } from './span.js';
 
 export const TRACES_PATH = '/v1/traces';
+export const LOGS_PATH = '/v1/logs';
 
 export interface Signal<Item> {
   readonly name: 'span' | 'log';
@@ -28,7 +29,7 @@ export const LOG_SIGNAL: Signal<LogRecord> = {
   name: 'log',
   urlOf: (endpoint) => {
     const url = new URL(endpoint);
-    url.pathname = `${url.pathname.slice(0, -TRACES_PATH.length)}/v1/logs`;
+    url.pathname = `${url.pathname.slice(0, -TRACES_PATH.length)}${LOGS_PATH}`;
     return url.href;
   },
   lengthOf: ({ body }) => body.length,
