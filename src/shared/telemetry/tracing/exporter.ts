@@ -1,4 +1,5 @@
 import { hostname } from 'node:os';
+import { setTimeout as wait } from 'node:timers/promises';
 
 import type { Logger } from '../logger.js';
 import { type Batch, BatchWriter } from './batch-writer.js';
@@ -11,6 +12,8 @@ import { formatOf, withTags } from './tracer-format.js';
 const MAX_QUEUED = 8_192;
 const MAX_QUEUED_LENGTH = 8 * 1024 * 1024;
 const BATCH = 512;
+/** One export at a time would limit the rate to one batch per round trip. */
+const MAX_IN_FLIGHT = 8;
 const INTERVAL_MS = 1_000;
 const MAX_ATTEMPTS = 6;
 
@@ -42,8 +45,13 @@ export class Exporter<Item extends Pick<Span, 'attributes'>> {
   #queuedItems = 0;
   #queuedLength = 0;
   readonly #closing = new AbortController();
+  /** Sends a batch that is not full. */
   #timer: NodeJS.Timeout | undefined;
-  #sending: Promise<void> | undefined;
+  /** Sends the full batches, outside of the caller's turn. */
+  #immediate: NodeJS.Immediate | undefined;
+  readonly #inFlight = new Set<Promise<void>>();
+  /** The exports in flight that have failed and back off. No other export starts meanwhile. */
+  readonly #retrying = new Set<readonly QueuedBatch[]>();
   #problem: string | undefined;
 
   constructor(signal: Signal<Item>, options: TracerOptions, context: ExporterContext) {
@@ -81,17 +89,15 @@ export class Exporter<Item extends Pick<Span, 'attributes'>> {
     this.#queue.push({ encoding, count, bytes, length });
     this.#queuedItems += count;
     this.#queuedLength += length;
-    // A full queue must not cut the pause before a retry short.
-    if (this.#sending) return;
-    if (this.#queuedItems >= BATCH) this.#schedule(0);
-    else if (!this.#timer) this.#schedule(INTERVAL_MS);
+    this.#schedule();
   }
 
   /** Makes one last attempt for everything that is queued. */
   async close(): Promise<void> {
     this.#closing.abort();
     clearTimeout(this.#timer);
-    await this.#sending;
+    clearImmediate(this.#immediate);
+    await Promise.all(this.#inFlight);
     while (this.#queue.length > 0) {
       const batches = this.#dequeue(Infinity);
       this.#settle(batches, await this.#post(batches));
@@ -111,25 +117,54 @@ export class Exporter<Item extends Pick<Span, 'attributes'>> {
     return batches;
   }
 
-  #schedule(ms: number): void {
-    clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => {
-      this.#timer = undefined;
-      this.#sending = this.#sendBatch();
-    }, ms).unref();
+  get #canSend(): boolean {
+    const isFree = this.#inFlight.size < MAX_IN_FLIGHT && this.#retrying.size === 0;
+    return isFree && this.#queue.length > 0 && !this.#closing.signal.aborted;
   }
 
-  async #sendBatch(): Promise<void> {
+  #schedule(): void {
+    if (!this.#canSend) return;
+    if (this.#queuedItems >= BATCH)
+      this.#immediate ??= setImmediate(() => {
+        this.#immediate = undefined;
+        this.#send();
+      });
+    else
+      this.#timer ??= setTimeout(() => {
+        this.#send();
+      }, INTERVAL_MS).unref();
+  }
+
+  #send(): void {
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    if (!this.#canSend) return;
+    const sending = this.#export(this.#dequeue(BATCH)).finally(() => {
+      this.#inFlight.delete(sending);
+      this.#schedule();
+    });
+    this.#inFlight.add(sending);
+    this.#schedule();
+  }
+
+  async #export(batches: readonly QueuedBatch[]): Promise<void> {
     const { signal } = this.#closing;
-    const batches = this.#dequeue(BATCH);
-    const outcome = await exportWithRetries(() => this.#post(batches), MAX_ATTEMPTS, signal);
-    this.#sending = undefined;
+    const attempt = async (): Promise<ExportOutcome> => {
+      const result = await this.#post(batches);
+      if (result.type === 'retryable') this.#retrying.add(batches);
+      return result;
+    };
+    const outcome = await exportWithRetries(attempt, MAX_ATTEMPTS, signal);
     if (signal.aborted && outcome.type === 'retryable') {
       this.#queue.unshift(...batches);
       this.#queuedItems += itemsIn(batches);
     } else this.#settle(batches, outcome);
-    if (signal.aborted || this.#queue.length === 0) return;
-    this.#schedule(outcome.type === 'retryable' ? pauseMsOf(MAX_ATTEMPTS, outcome.retryAfterMs) : 0);
+    // The backoff also applies to the batch that follows a dropped one.
+    if (outcome.type === 'retryable')
+      await wait(pauseMsOf(MAX_ATTEMPTS, outcome.retryAfterMs), undefined, { ref: false, signal }).catch(
+        () => undefined,
+      );
+    this.#retrying.delete(batches);
   }
 
   async #post(batches: readonly QueuedBatch[]): Promise<ExportOutcome> {

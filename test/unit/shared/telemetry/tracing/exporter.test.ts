@@ -1,6 +1,8 @@
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'chai';
+import { pino } from 'pino';
 
 import { createLogger } from '../../../../../src/shared/telemetry/logger.js';
 import { BatchWriter } from '../../../../../src/shared/telemetry/tracing/batch-writer.js';
@@ -33,14 +35,18 @@ describe('the export of spans and log records', function () {
   let exporter: Exporter<Span>;
   let context: ExporterContext;
   let paths: string[];
+  let delayMs: number;
 
   beforeEach(async () => {
     [script, arrivals, paths, counts] = [[], [], [], {}];
+    delayMs = 0;
     collector = createServer((request, response) => {
       const { status, headers, body } = script.shift() ?? { status: 200 };
       paths.push(request.url!);
       arrivals.push(performance.now());
-      request.resume().on('end', () => response.writeHead(status, headers).end(body));
+      request
+        .resume()
+        .on('end', () => setTimeout(() => response.writeHead(status, headers).end(body), delayMs));
     }).listen(0, '127.0.0.1');
     await once(collector, 'listening');
     options = {
@@ -82,13 +88,40 @@ describe('the export of spans and log records', function () {
   });
 
   it('waits for Retry-After, however many spans arrive meanwhile, and loses none', async () => {
+    const warnings: unknown[] = [];
+    const logger = pino({ level: 'warn' }, { write: (line) => warnings.push(line) });
+    exporter = new Exporter(SPAN_SIGNAL, options, { ...context, logger });
     script.push({ status: 503, headers: { 'retry-after': '1' } });
     exporter.add(FULL_BATCH);
-    await until(() => arrivals.length > 0);
+    await until(() => warnings.length > 0);
     exporter.add(FULL_BATCH);
     await until(() => counts['sent'] === 1024);
     expect(counts).to.deep.equal({ sent: 1024 });
     expect(arrivals[1]! - arrivals[0]!).to.be.at.least(990);
+  });
+
+  it('loses none of 5,000 lines per second if the collector needs 500 ms [extended]', async () => {
+    delayMs = 500;
+    const logs = new Exporter(LOG_SIGNAL, options, context);
+    const lines = Array.from({ length: 250 }, () => ({ timeMs: 1, body: 'a'.repeat(500), attributes: {} }));
+    const startMs = performance.now();
+    for (let turn = 1; turn <= 80; turn++) {
+      logs.add(lines);
+      await sleep(Math.max(0, startMs + 50 * turn - performance.now()));
+    }
+    await logs.close();
+    expect(counts).to.deep.equal({ sent: 20_000 });
+  });
+
+  it('has at most 8 exports in flight', async () => {
+    delayMs = 500;
+    for (let batch = 0; batch < 9; batch++) exporter.add(FULL_BATCH);
+    let atFirstResponse: number | undefined;
+    collector.on('request', (_request, response) =>
+      response.on('finish', () => (atFirstResponse ??= arrivals.length)),
+    );
+    await until(() => counts['sent'] === 9 * 512);
+    expect(atFirstResponse).to.equal(8);
   });
 
   it('sends a batch that waits for its retry once more when it closes', async () => {
