@@ -14,13 +14,14 @@ import { locate } from '../../control-plane/files/tracked-object.js';
 import { OptionsSchema } from '../../options/schema.js';
 import { FILTER_HOOKS } from '../../shared/ir/filter-program.js';
 import { isRecord } from '../../shared/util/is-record.js';
+import { variablesIn } from '../migrate/envoy-gateway/header-variables.js';
 
 /** Only after a space or at the start of a line, because URLs and path patterns have the same characters. */
 const COMMENT = /(?<=^|\s)(?:\/\/.*|\/\*[^]*?(?:\*\/|$(?![^])))/gm;
 
 export function likelyMistakes({ objects, files, cluster }: FilesState): readonly FileProblem[] {
   const ofObjects = [...objects.values()].flatMap((tracked) =>
-    [literalWildcards, partialWildcards, unexportedHooks]
+    [literalWildcards, partialWildcards, envoyVariables, unexportedHooks]
       .flatMap((find): FieldProblem[] => [...find(tracked.object, cluster)])
       .map((problem): FileProblem => ({ severity: 'warning', ...locate(tracked, problem.path), ...problem })),
   );
@@ -58,6 +59,24 @@ function* partialWildcards(object: AnyObject): Generator<FieldProblem> {
         message:
           'contains *, which is a wildcard only as a whole segment. A path already covers everything below it',
       };
+}
+
+function* envoyVariables(object: AnyObject): Generator<FieldProblem> {
+  if (!isOfKind('HTTPRoute', object) && !isOfKind('GRPCRoute', object)) return;
+  const owners = (object.spec.rules ?? []).flatMap(({ filters, backendRefs = [] }, rule) => [
+    { path: `spec.rules[${rule}]`, filters },
+    ...backendRefs.map((ref, index) => ({
+      path: `spec.rules[${rule}].backendRefs[${index}]`,
+      filters: ref.filters,
+    })),
+  ]);
+  for (const { path, filters = [] } of owners)
+    for (const [position, filter] of filters.entries())
+      for (const { modifier, operation, index, variable } of variablesIn(filter))
+        yield {
+          path: `${path}.filters[${position}].${modifier}.${operation}[${index}].value`,
+          message: `contains Envoy's variable ${variable}, which trickster-gateway sends as text. Remove it, or set the header with requestRewriter or a TricksterFilter`,
+        };
 }
 
 /** A function with the name of a hook that is mentioned only once is neither exported later nor called. */

@@ -4,6 +4,7 @@ import type { HttpBackendRef } from '../../control-plane/apis/gateway/http-route
 import { GATEWAY_GROUP } from '../../control-plane/apis/groups.js';
 import { Conversion, ENVOY_GROUP, type Fields, type RuleLocation } from './conversion.js';
 import { convertBackend } from './envoy-gateway/backend.js';
+import { reportVariable, variablesIn } from './envoy-gateway/header-variables.js';
 import { needsBackendTls } from './traefik/route-matches.js';
 
 export function checkBackendTls(
@@ -60,6 +61,8 @@ function convertBackendRef(
       name: ref.name,
       namespace: ref.namespace ?? route.metadata.namespace,
     });
+  // A policy cannot rewrite the requests of a single backendRef.
+  for (const use of (ref.filters ?? []).flatMap(variablesIn)) reportVariable(use, location);
   const converted = replacementOf(ref, all, location);
   if (typeof converted !== 'string') return converted;
   conversion.workspace.reportClosed(route, `${path}: backend ${ref.kind} ${ref.name} ${converted}`);

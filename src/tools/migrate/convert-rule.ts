@@ -132,7 +132,6 @@ export function convertSteps(rule: Rule, location: RuleLocation, ruleSteps: Rule
     joinFilters(ofPolicies.map(current), conversion.filters.map(current)),
     context,
     location,
-    listener,
   );
   const { snippets, policies, blockers } = conversion;
   const settings = { ...ruleSteps.settings, ...timeoutsOf(rule, conversion, ruleSteps) };
@@ -159,13 +158,9 @@ function timeoutsOf(rule: Rule, conversion: Conversion, { listener, settings }: 
 function filtersOf(
   joined: readonly Fields[],
   { rewrite }: RuleContext,
-  { route, conversion }: RuleLocation,
-  { implementation }: RuleListener,
+  location: RuleLocation,
 ): readonly Fields[] {
-  const literal =
-    implementation === 'Envoy Gateway'
-      ? joined.map((filter) => withoutVariables(filter, route, conversion))
-      : joined;
+  const literal = joined.map((filter) => withoutVariables(filter, location));
   return [
     ...literal.filter((filter) => !isEmptyModifier(filter)),
     ...((rewrite.hostname ?? rewrite.path) === undefined
