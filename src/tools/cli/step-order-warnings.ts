@@ -64,7 +64,11 @@ export function orderWarningsOf(configuration: ProxyConfiguration): readonly Ord
   };
   for (const { key, rules } of configuration.routes)
     for (const rule of rules) {
-      for (const message of [...listedTwice(rule, controlOf), ...unverifiedIdentities(rule, controlOf)])
+      for (const message of [
+        ...listedTwice(rule, controlOf),
+        ...unverifiedIdentities(rule, controlOf),
+        ...refusedPreflights(rule, controlOf),
+      ])
         warn(routeId(key), `spec.rules[${rule.index}]`, message);
       for (const [severity, message] of [
         ...editsBeforeGuards(rule, controlOf),
@@ -88,6 +92,22 @@ function listedTwice(rule: HttpRule, controlOf: ControlOf): readonly string[] {
       ? `lists ${titleOf(control)} before ExternalAuth, but a policy names it too, so ExternalAuth first checks the request without its edits. Attach it only once`
       : [];
   });
+}
+
+/** A preflight request carries no credentials (Fetch §4.8), and only the CORS filter of the rule precedes the rule's logins. */
+function refusedPreflights(rule: HttpRule, controlOf: ControlOf): readonly string[] {
+  const hasCors = ({ filters }: Pick<HttpRule, 'filters'>): boolean =>
+    filters.some(({ type }) => type === 'cors');
+  if (hasCors(rule) || !rule.backends.some(hasCors)) return [];
+  const logins = stepsOf(rule).flatMap((step) => {
+    if (step.type === 'external-auth') return 'ExternalAuth';
+    const control = step.type === 'control' ? controlOf(step.key) : undefined;
+    return control?.type === 'authentication' && control.observeOnly !== true ? titleOf(control) : [];
+  });
+  return logins.map(
+    (login) =>
+      `runs ${login} before the CORS filter of a backendRef, so it can refuse preflight requests, which have no credentials. Move the CORS filter to the rule`,
+  );
 }
 
 /** Filters that change what a later guard reads. Their author has listed them so, and only a changed credential is a warning. */

@@ -74,6 +74,33 @@ describe('steps that see other data than expected', () => {
   const validate = (objects: readonly string[]) =>
     validateCommand([write('a.yaml', objects)], { strict: true, config: directory.at('config.yml') });
 
+  describe("a backendRef's CORS filter", () => {
+    const CORS = "{type: CORS, cors: {allowOrigins: ['https://a.test']}}";
+
+    for (const [title, objects] of Object.entries({
+      "the route's login": [route('', CORS), policy(PASSWORD)],
+      "the Gateway's login": [route('', CORS), policy(PASSWORD, ON_GATEWAY)],
+      "the rule's ExternalAuth": [route(AUTH, CORS)],
+    }))
+      it(`gets a warning behind ${title}`, () => {
+        const { text, exitCode } = validate(objects);
+        expect(text).to.match(
+          /warning.* before the CORS filter of a backendRef.*Move the CORS filter to the rule/,
+        );
+        expect(exitCode).to.equal(1);
+      });
+
+    for (const [title, objects] of Object.entries({
+      'if the rule responds to preflights': [route(CORS, CORS), policy(PASSWORD)],
+      'behind an address list': [route('', CORS), policy(OFFICE)],
+      "beside the backendRef's ExternalAuth": [route('', `${AUTH}, ${CORS}`)],
+    }))
+      it(`gets no warning ${title}`, () => {
+        const { text, exitCode } = validate(objects);
+        expect(exitCode, text).to.equal(0);
+      });
+  });
+
   for (const [name, warning, ...objects] of [
     [
       'a filter that is attached twice',
