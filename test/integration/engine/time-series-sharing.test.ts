@@ -92,6 +92,22 @@ describe('sharing of time series', function () {
         });
       }
 
+      it('get their own request ID from the cache, if the backend echoes IDs', async () => {
+        const idsOf = async (path: string): Promise<readonly unknown[]> => {
+          const responses = [
+            await send(path, 'alice'),
+            await send(path, 'bob'),
+            await send(path, 'carol'),
+            await pool.sendRequest(path),
+          ];
+          expect(responses.slice(1).map(resultOf)).to.deep.equal(['hit', 'hit', 'hit']);
+          return responses.map(({ headers }) => headers['x-request-id']);
+        };
+        expect(await idsOf(pathOf(newName()))).to.deep.equal([undefined, undefined, undefined, undefined]);
+        sent = { 'X-Request-ID': '$' };
+        expect(await idsOf(pathOf(newName()))).to.deep.equal(['alice', 'bob', 'carol', undefined]);
+      });
+
       it("are shared among Grafana's panels, traces and load balancers", async () => {
         const path = pathOf(newName());
         const names = `User-Agent X-Dashboard-Uid X-Dashboard-Title X-Panel-Id X-Panel-Plugin-Id X-Query-Group-Id

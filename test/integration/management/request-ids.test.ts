@@ -21,6 +21,10 @@ const FIELDS = {
   type: '%{Content-Type}o',
   at: '%{time_iso8601}x',
 };
+const EXTERNAL_AUTH = {
+  type: 'ExternalAuth',
+  externalAuth: { protocol: 'HTTP', backendRef: { name: 'web', port: 80 }, http: { path: '/check' } },
+};
 
 type Line = Readonly<Record<string, unknown>>;
 
@@ -28,11 +32,13 @@ describe('one ID follows a request', function () {
   this.timeout(60_000);
   let backend: Server;
   let fetches = 0;
+  let checkedId: unknown;
 
   before(async () => {
     backend = createServer(({ headers, url = '' }, response) => {
       fetches++;
       const id = headers['x-request-id'];
+      if (url.startsWith('/check')) checkedId = id;
       if (id !== undefined && !url.includes('silent')) response.setHeader('x-request-id', id);
       response.setHeader('content-type', 'text/plain');
       response.setHeader('etag', '"1"');
@@ -60,6 +66,11 @@ describe('one ID follows a request', function () {
         rules: [k8s.ruleTo('web')],
       }),
     ),
+    k8s.manifest('HTTPRoute', 'shop/checked', {
+      parentRefs: [{ name: 'gw' }],
+      hostnames: ['checked.test'],
+      rules: [{ ...k8s.ruleTo('web'), filters: [EXTERNAL_AUTH] }],
+    }),
     k8s.cachePolicy('shop/cache', 'web', { handler: 'proxycache' }),
     k8s.trafficPolicy('shop/login', 'staff', { authentication: { basic: BASIC } }),
     k8s.serviceAt('shop/web', (backend.address() as AddressInfo).port),
@@ -109,6 +120,12 @@ describe('one ID follows a request', function () {
       expect(await logged(body))
         .to.have.property('backendMs')
         .that.is.above(0);
+    });
+
+    it("gives an HTTP authorization service the backend's ID", async () => {
+      const { body } = await send({ host: 'checked.test' });
+      expect(body).to.match(/^[0-9a-f]{32}$/);
+      expect(checkedId).to.equal(body);
     });
 
     it("keeps a client's ID, and logs its trace, its UTF-8 and the further fields", async () => {

@@ -40,7 +40,7 @@ export function requestIdOf({ request, requestId }: Readonly<IdentifiedRequest>)
 }
 
 /** An echoed ID is stored as this value, which only says that the backend echoes IDs. */
-const ECHOED = '';
+export const ECHOED = '';
 
 /** The value to store of a response header. `sent` has the headers of the backend request. */
 export function withoutEchoedId(name: string, value: string, sent: Fields): string {

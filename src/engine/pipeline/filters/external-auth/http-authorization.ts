@@ -2,6 +2,7 @@ import type { ExternalAuth } from '../../../../shared/ir/http-filter.js';
 import type { AuthExchange } from '../../exchange/exchange.js';
 import { FieldList, type Fields } from '../../exchange/message/fields.js';
 import { PlainRequestHead } from '../../exchange/message/heads.js';
+import { REQUEST_ID } from '../../exchange/message/request-id.js';
 import type { TimerWheel } from '../../../base/time/timer-wheel.js';
 import type { UpstreamTarget } from '../../exchange/backend/upstream.js';
 import { authorized, denied, failed } from './authorization-outcome.js';
@@ -65,6 +66,8 @@ export class HttpAuthorization implements Authenticator {
     guardCheckedHeaders(exchange.request.fields, this.#requestHeaders);
     for (const name of this.#requestHeaders)
       for (const value of request.getAll(name)) fields.add(name, value);
+    const id = request.get(REQUEST_ID);
+    if (id !== undefined && !fields.has(REQUEST_ID)) fields.add(REQUEST_ID, id);
     correctDescription(fields, exchange);
     if (body) fields.add('content-length', String(body.length));
     return fields;
