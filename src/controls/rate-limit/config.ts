@@ -30,4 +30,6 @@ export interface RateLimit extends DetectableControl {
   readonly status: number;
   /** Whether responses report the remaining quota (`RateLimit`, `RateLimit-Policy`). */
   readonly headers: boolean;
+  /** How many equal limits precede it in its policy, if any do. Each needs its own counts. */
+  readonly duplicate?: number;
 }

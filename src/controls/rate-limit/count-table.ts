@@ -21,6 +21,7 @@ import { hash } from 'node:crypto';
 import type { RateLimit } from './config.js';
 import { CountPool, ENTRY_WORDS, PAGE_BITS, PAGE_ENTRIES } from './count-pool.js';
 import { ACTIVE, Counter } from './counter.js';
+import { settingsDigestOf } from './counts-name.js';
 import { TableLock } from './table-lock.js';
 
 const MAX_KEYS = 65_536;
@@ -71,7 +72,7 @@ export interface CountKey {
 
 /** Allocates the header of a limit's table. An unchanged limit keeps its `previous` table, and so its counts. */
 export function createCountMemory(limit: RateLimit, previous?: SharedArrayBuffer): SharedArrayBuffer {
-  const settings = hash('sha256', JSON.stringify(limit), 'buffer');
+  const settings = settingsDigestOf(limit);
   if (previous && settingsIn(previous).every((byte, at) => byte === settings[at])) return previous;
   const memory = new SharedArrayBuffer((PAGES + MAX_KEYS / PAGE_ENTRIES) * Int32Array.BYTES_PER_ELEMENT);
   const header = new Int32Array(memory);

@@ -37,11 +37,10 @@ export class CountUpkeep implements ControlUpkeep {
     for (const limit of controls) {
       if (limit.type !== 'rate-limit') continue;
       const memory = memoryOf(limit.key);
-      if (memory)
-        this.#limits.set(
-          memory,
-          before.get(memory) ?? new PublishedCounts(limit, new CountTable(limit, memory, pool)),
-        );
+      if (!memory) continue;
+      const counts = before.get(memory) ?? new PublishedCounts(limit, new CountTable(limit, memory, pool));
+      counts.limit = limit;
+      this.#limits.set(memory, counts);
     }
     for (const [memory, { table }] of before) if (!this.#limits.has(memory)) this.#removed.push(table);
     this.#replicas?.follow([...this.#limits.values()].filter(({ limit }) => limit.requests > 0));

@@ -1,3 +1,5 @@
+import { isDeepStrictEqual } from 'node:util';
+
 import { Type } from '@sinclair/typebox';
 
 import { REFILL_MS, type WithRefillInterval } from '../../control-plane/apis/ingress/refill-interval.js';
@@ -67,6 +69,16 @@ function toRateLimit(key: string, name: string, input: RateLimitInput): RateLimi
     status,
     headers,
   };
+}
+
+function markDuplicates(limits: readonly RateLimit[]): readonly RateLimit[] {
+  const settings = limits.map((limit) => ({ ...limit, key: '', name: '' }));
+  return limits.map((limit, index) => {
+    const duplicate = settings
+      .slice(0, index)
+      .filter((one) => isDeepStrictEqual(one, settings[index])).length;
+    return duplicate === 0 ? limit : { ...limit, duplicate };
+  });
 }
 
 const count = (description: string) =>
@@ -209,8 +221,10 @@ export const rateLimit = defineControl({
     },
     onlyDetects: (limits) => limits.every(({ mode }) => mode === 'detect'),
     build: (limits, { id, name }) =>
-      limits.map((limit, index) =>
-        inMode(limit.mode, toRateLimit(`rate-limit/${id}/${index}`, `${name}-${index}`, limit)),
+      markDuplicates(
+        limits.map((limit, index) =>
+          inMode(limit.mode, toRateLimit(`rate-limit/${id}/${index}`, `${name}-${index}`, limit)),
+        ),
       ),
   }),
   config: configSection({

@@ -27,7 +27,8 @@ export class PublishedCounts {
   #next = 0;
 
   constructor(
-    readonly limit: RateLimit,
+    /** Replaced when the limit moves in its policy. */
+    public limit: RateLimit,
     readonly table: CountTable,
   ) {}
 

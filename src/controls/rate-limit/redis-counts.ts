@@ -8,6 +8,7 @@
 import type { RedisClient } from '../../engine/cache/tiers/redis/create-client.js';
 import type { RateLimit } from './config.js';
 import type { WindowCount } from './counter.js';
+import { countsNameOf } from './counts-name.js';
 import type { UnpublishedCount } from './published-counts.js';
 
 interface Publication {
@@ -25,7 +26,14 @@ interface SharedCount {
   readonly previous: WindowCount;
 }
 
+interface Hash {
+  readonly name: string;
+  /** It is named after the limit's position. */
+  readonly isPositional: boolean;
+}
+
 interface Receipt {
+  readonly hash: Hash;
   /** The hash had no counts of this replica. */
   readonly isFirst: boolean;
   readonly shared: readonly SharedCount[];
@@ -34,15 +42,23 @@ interface Receipt {
 /** Adds counts in a transaction, which no eviction can interrupt. */
 export async function publishCounts(client: RedisClient, publication: Publication): Promise<Receipt> {
   const { replica, limit, window, counts } = publication;
-  const hash = hashOf(publication, window);
+  const [hash, previousHash] = await Promise.all([
+    findHash(client, publication, window),
+    counts.length > 0 ? findHash(client, publication, window - 1) : undefined,
+  ]);
   const fields = counts.flatMap((count) => [fieldOf(count), firstFieldOf(count)]);
   const transaction = client
     .multi()
-    .hsetnx(hash, `replica:${replica}`, 0)
-    .pexpire(hash, 3 * limit.windowMs);
-  if (counts.length > 0) transaction.hmget(hash, ...fields).hmget(hashOf(publication, window - 1), ...fields);
-  for (const count of counts) transaction.hincrby(hash, fieldOf(count), count.requests);
-  const [added, , ofWindow, ofPrevious] = ((await transaction.exec()) ?? []).map(([error, reply]) => {
+    .hsetnx(hash.name, `replica:${replica}`, 0)
+    .pexpire(hash.name, 3 * limit.windowMs);
+  if (counts.length > 0) transaction.hmget(hash.name, ...fields);
+  for (const count of counts) transaction.hincrby(hash.name, fieldOf(count), count.requests);
+  // The previous hash may be on another node of a Redis cluster, so it is not part of the transaction.
+  const [replies, ofPrevious] = await Promise.all([
+    transaction.exec(),
+    previousHash && client.hmget(previousHash.name, ...fields),
+  ]);
+  const [added, , ofWindow] = (replies ?? []).map(([error, reply]) => {
     if (error) throw error;
     return reply;
   });
@@ -52,31 +68,40 @@ export async function publishCounts(client: RedisClient, publication: Publicatio
     const current = { requests: before.requests + count.requests, firstMs };
     return { count, current, previous: readCount(ofPrevious, index) };
   });
-  return { isFirst: added === 1, shared };
+  return { hash, isFirst: added === 1, shared };
 }
 
 /** Records when the requests of each key began. */
 export async function publishTimes(
   client: RedisClient,
   publication: Publication,
-  { shared }: Receipt,
+  { hash, shared }: Receipt,
 ): Promise<void> {
   if (shared.length === 0) return;
-  const hash = hashOf(publication, publication.window);
   const values = shared.flatMap(({ count, current }) => [
     firstFieldOf(count),
     `${current.requests} ${current.firstMs}`,
   ]);
   await client
     .multi()
-    .hset(hash, ...values)
-    .pexpire(hash, 3 * publication.limit.windowMs)
+    .hset(hash.name, ...values)
+    .pexpire(hash.name, 3 * publication.limit.windowMs)
     .exec();
 }
 
-/** The braces are a hash tag, which keeps the keys of a limit on one node of a Redis cluster. */
-function hashOf({ keyPrefix, limit }: Publication, window: number): string {
-  return `${keyPrefix}:limits:{${limit.key}}:${limit.windowMs}:${window}`;
+/**
+ * Releases up to 0.14.0 name a hash after the limit's position. All replicas use such a hash if it exists, so counts survive
+ * an upgrade and are shared during it. The braces are a hash tag of Redis Cluster.
+ */
+async function findHash(
+  client: RedisClient,
+  { keyPrefix, limit }: Publication,
+  window: number,
+): Promise<Hash> {
+  const hashOf = (name: string): string => `${keyPrefix}:limits:{${name}}:${limit.windowMs}:${window}`;
+  const [current, positional] = [hashOf(countsNameOf(limit)), hashOf(limit.key)];
+  const isPositional = positional !== current && (await client.exists(positional)) === 1;
+  return { name: isPositional ? positional : current, isPositional };
 }
 
 function fieldOf({ key }: UnpublishedCount): string {

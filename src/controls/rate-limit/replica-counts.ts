@@ -180,10 +180,12 @@ export class ReplicaCounts {
     const receipt = await publishCounts(client, publication);
     if (hasPublished && receipt.isFirst) {
       published.restart(window, counts);
-      this.#evictions.report(
-        'Redis has lost counts of rate limits, which are published again',
-        `the counts of ${limit.key} were evicted, or Redis has restarted`,
-      );
+      // A positional hash is new to this replica if an earlier release has just created it.
+      if (!receipt.hash.isPositional)
+        this.#evictions.report(
+          'Redis has lost counts of rate limits, which are published again',
+          `the counts of ${limit.key} were evicted, or Redis has restarted`,
+        );
     }
     for (const { count, current, previous } of receipt.shared) published.learn(count, current, previous);
     await publishTimes(client, publication, receipt);

@@ -23,6 +23,7 @@ import type { RateLimit } from './config.js';
 import { createCountPool } from './count-pool.js';
 import { type CountKey, CountTable, createCountMemory, resetActive } from './count-table.js';
 import { ACTIVE } from './counter.js';
+import { countsNameOf } from './counts-name.js';
 import { compileRequestKey, describeRequestKey, type RequestKey } from './request-key.js';
 
 class Charge implements RateCharge {
@@ -256,6 +257,7 @@ export const rateLimitStep: ControlStep<RateLimit> = {
   responds: 'always',
   compile: (limit, { onDenials }, memory, pool) =>
     new RateGuard(limit, new CountTable(limit, memory, pool), new DenialRecorder(limit, onDenials)),
+  memoryNameOf: countsNameOf,
   createMemory: createCountMemory,
   createPool: createCountPool,
   onWorkerLost: resetActive,

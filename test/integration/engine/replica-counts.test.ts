@@ -88,6 +88,67 @@ describeWithRedis('a rate limit of several replicas', function () {
     expect(other.admitted(11, '192.0.2.2')).to.equal(10);
   });
 
+  describe('of a policy', () => {
+    const replicas: Replica[] = [];
+    /** Where 0.14.0 counts the first limit in the current window. */
+    const positional = `test:limits:{rate-limit/shop/limits/0}:${LIMIT.windowMs}:${Math.floor(Date.now() / LIMIT.windowMs)}`;
+
+    async function replicaWith(position: number, requests = 10): Promise<Replica> {
+      const replica = new Replica(options, {
+        ...LIMIT,
+        key: `rate-limit/shop/limits/${position}`,
+        name: `limits-${position}`,
+        requests,
+      });
+      replicas.push(replica);
+      await until(() => replica.seeds === one.seeds);
+      return replica;
+    }
+
+    function fieldOf({ table }: Replica): string {
+      table.startKey();
+      table.addToKey('192.0.2.1');
+      const { a, b } = table.endKey();
+      return `${a}:${b}`;
+    }
+
+    afterEach(() => {
+      for (const replica of replicas.splice(0)) replica.close();
+    });
+
+    it('keeps its counts in another position, and leaves none to the limit that takes its place', async () => {
+      expect((await replicaWith(0)).admitted(6)).to.equal(6);
+      await published(6);
+      // The name is stored data, which later releases must derive too.
+      expect(await redis.keys('test:limits:{*')).to.deep.equal([
+        positional.replace('/0}', '/0b39529d27a4e54e}'),
+      ]);
+      const [inserted, moved] = [await replicaWith(0, 5), await replicaWith(1)];
+      expect([inserted.admitted(1), moved.admitted(1)]).to.deep.equal([1, 1]);
+      await until(() => moved.count('192.0.2.1') === 7);
+      await until(async () => (await redis.keys('test:limits:{*')).length === 2);
+      expect([inserted.admitted(9), moved.admitted(9)]).to.deep.equal([4, 3]);
+    });
+
+    it('continues the counts that 0.14.0 has stored', async () => {
+      const replica = await replicaWith(0);
+      await redis.hset(positional, fieldOf(replica), 6);
+      expect(replica.admitted(1)).to.equal(1);
+      await until(() => replica.count('192.0.2.1') === 7);
+      expect(await redis.hget(positional, fieldOf(replica))).to.equal('7');
+    });
+
+    it('shares its counts with a replica of 0.14.0 that begins to count later, without a warning', async () => {
+      const replica = await replicaWith(0);
+      expect(replica.admitted(3)).to.equal(3);
+      await published(3);
+      await redis.hset(positional, fieldOf(replica), 2);
+      await until(() => replica.count('192.0.2.1') === 5);
+      expect(await redis.hget(positional, fieldOf(replica))).to.equal('5');
+      expect(replica.lines).to.deep.equal([]);
+    });
+  });
+
   it('shares no request that another limit has refused', async () => {
     const strict = new TestLimiter({ requests: 2, windowMs: LIMIT.windowMs });
     for (let i = 0; i < 30; i++) sendThrough([one, strict]);

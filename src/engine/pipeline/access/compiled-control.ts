@@ -125,6 +125,8 @@ export interface ControlStep<C extends AccessControl = AccessControl> {
   ): CompiledControl;
   /** Runs on the main thread when a control is added or changed. It may keep the `previous` memory. */
   createMemory?(control: PlainControl<C>, previous?: SharedArrayBuffer): SharedArrayBuffer | undefined;
+  /** Set if the key of a control can change. `previous` is then the memory of the control that had the same name. */
+  memoryNameOf?(control: PlainControl<C>): string;
   /** Runs on the main thread for the first control of this type. All controls of the type share the result. */
   createPool?(): SharedArrayBuffer;
   /** Whether to keep the memory of a removed control, and pass it as `previous` if the control is added again. */

@@ -1,5 +1,5 @@
 import type { HttpRoute } from '../../../shared/ir/http.js';
-import type { ControlStep, ControlTypes } from '../../pipeline/access/compiled-control.js';
+import type { ControlStep, ControlTypes, PlainControl } from '../../pipeline/access/compiled-control.js';
 import { joinControlMemory } from '../../pipeline/access/control-memory.js';
 import type { ConfigurationDelta } from '../data-plane/configuration-delta.js';
 import type { SectionDelta } from '../data-plane/section-delta.js';
@@ -30,6 +30,8 @@ export class SharedBuffers {
   /** The retry budgets that each route counts in. A budget lasts as long as any route uses it. */
   readonly #budgetsOfRoutes = new Map<string, CounterBuffers>();
   readonly #steps = new Map<string, ControlStep>();
+  /** The result of `memoryNameOf` for each control that has one, by key. */
+  readonly #memoryNames = new Map<string, string>();
   readonly #types: ControlTypes;
 
   constructor(types: ControlTypes) {
@@ -46,10 +48,17 @@ export class SharedBuffers {
       ...(accessControls ? this.#pools : []),
       ...create(routes, memoryOfCounts),
       ...this.#allocateBudgets(routes?.upserts ?? []),
-      ...create(accessControls, (control) =>
-        this.#types.stepOf(control).createMemory?.(control, this.ofControl(control.key)),
-      ),
+      ...(accessControls ? this.#allocateControls(accessControls) : []),
     ];
+  }
+
+  #allocateControls(controls: SectionDelta<PlainControl>): CounterBuffers {
+    const formerKeys = new Map(changedKeys(controls).map((key) => [this.#memoryNames.get(key), key]));
+    return create(controls, (control) => {
+      const step = this.#types.stepOf(control);
+      const key = step.memoryNameOf ? formerKeys.get(step.memoryNameOf(control)) : control.key;
+      return step.createMemory?.(control, key === undefined ? undefined : this.ofControl(key));
+    });
   }
 
   #allocateBudgets(routes: readonly HttpRoute[]): CounterBuffers {
@@ -85,14 +94,24 @@ export class SharedBuffers {
     replace(this.#ofRoutes, routes, created);
     if (routes) this.#keepBudgets(routes, created);
     replace(this.#ofControls, accessControls, created);
-    for (const key of accessControls?.removals ?? []) this.#steps.delete(key);
-    for (const control of accessControls?.upserts ?? [])
-      this.#steps.set(control.key, this.#types.stepOf(control));
+    if (accessControls) this.#keepSteps(accessControls);
+  }
+
+  #keepSteps({ upserts, removals }: SectionDelta<PlainControl>): void {
+    for (const key of removals) {
+      this.#steps.delete(key);
+      this.#memoryNames.delete(key);
+    }
+    for (const control of upserts) {
+      const step = this.#types.stepOf(control);
+      this.#steps.set(control.key, step);
+      if (step.memoryNameOf) this.#memoryNames.set(control.key, step.memoryNameOf(control));
+    }
   }
 
   /** A control leaves with its last route or its Secret, and may return at any time. */
-  #retain({ upserts, removals }: SectionDelta<Keyed>, created: ReadonlyMap<string, SharedArrayBuffer>): void {
-    for (const key of [...upserts.map((control) => control.key), ...removals]) {
+  #retain(controls: SectionDelta<Keyed>, created: ReadonlyMap<string, SharedArrayBuffer>): void {
+    for (const key of changedKeys(controls)) {
       const memory = this.#ofControls.get(key);
       if (created.has(key)) this.#retained.delete(key);
       else if (memory && this.#steps.get(key)?.retainsMemory?.(memory) === true)
@@ -133,6 +152,10 @@ export function joinBuffers(parts: readonly ConfigurationDelta[], buffers: Count
 
 interface Keyed {
   readonly key: string;
+}
+
+function changedKeys({ upserts, removals }: SectionDelta<Keyed>): readonly string[] {
+  return [...upserts.map(({ key }) => key), ...removals];
 }
 
 function create<T extends Keyed>(
