@@ -1,5 +1,3 @@
-import { isDeepStrictEqual } from 'node:util';
-
 import { Type } from '@sinclair/typebox';
 
 import { REFILL_MS, type WithRefillInterval } from '../../control-plane/apis/ingress/refill-interval.js';
@@ -72,11 +70,9 @@ function toRateLimit(key: string, name: string, input: RateLimitInput): RateLimi
 }
 
 function markDuplicates(limits: readonly RateLimit[]): readonly RateLimit[] {
-  const settings = limits.map((limit) => ({ ...limit, key: '', name: '' }));
+  const settings = limits.map((limit) => JSON.stringify({ ...limit, key: '', name: '' }));
   return limits.map((limit, index) => {
-    const duplicate = settings
-      .slice(0, index)
-      .filter((one) => isDeepStrictEqual(one, settings[index])).length;
+    const duplicate = settings.slice(0, index).filter((one) => one === settings[index]).length;
     return duplicate === 0 ? limit : { ...limit, duplicate };
   });
 }
