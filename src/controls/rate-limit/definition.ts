@@ -69,6 +69,14 @@ function toRateLimit(key: string, name: string, input: RateLimitInput): RateLimi
   };
 }
 
+function markDuplicates(limits: readonly RateLimit[]): readonly RateLimit[] {
+  const settings = limits.map((limit) => JSON.stringify({ ...limit, key: '', name: '' }));
+  return limits.map((limit, index) => {
+    const duplicate = settings.slice(0, index).filter((one) => one === settings[index]).length;
+    return duplicate === 0 ? limit : { ...limit, duplicate };
+  });
+}
+
 const count = (description: string) =>
   Type.Optional(Type.Integer({ minimum: 1, maximum: 1_000_000_000, description }));
 
@@ -209,10 +217,12 @@ export const rateLimit = defineControl({
     },
     detectMode: { skippedEntry: { mode: 'detect' } },
     build: (limits, { id, name }) =>
-      limits.flatMap((limit, index) =>
-        (limit.limit ?? limit.connections) === undefined
-          ? []
-          : inMode(limit.mode, toRateLimit(`rate-limit/${id}/${index}`, `${name}-${index}`, limit)),
+      markDuplicates(
+        limits.flatMap((limit, index) =>
+          (limit.limit ?? limit.connections) === undefined
+            ? []
+            : inMode(limit.mode, toRateLimit(`rate-limit/${id}/${index}`, `${name}-${index}`, limit)),
+        ),
       ),
   }),
   config: configSection({
