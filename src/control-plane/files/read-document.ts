@@ -238,16 +238,24 @@ function readObject(raw: RawObject, lineOf: (path: string) => number, builder: R
   }
   const { description } = identity;
   const whole = completed(raw, description);
+  const origin = { lineOf, ...namespaceFlagOf(names, description) };
   const parsed = parseObject(description.kind, whole, 'strict');
   if ('problems' in parsed) {
     addFaulty(names, description, builder);
     const object = closingPolicy(whole, parsed.problems);
     for (const problem of parsed.problems) report(problem, object);
-    if (object) builder.objects.push({ key: keyOf(object), object, standsIn: true, lineOf });
+    if (object) builder.objects.push({ key: keyOf(object), object, standsIn: true, ...origin });
     if (!object || hasUnclearTarget(raw, parsed.problems)) markLost();
     return;
   }
-  accept(raw, { key: keyOf(parsed.object), object: parsed.object, lineOf }, builder);
+  accept(raw, { key: keyOf(parsed.object), object: parsed.object, ...origin }, builder);
+}
+
+function namespaceFlagOf(
+  { namespace }: ReturnType<typeof namesOf>,
+  { namespaced }: KindDescription,
+): Pick<ReadObject, 'lacksNamespace'> {
+  return namespaced && namespace === undefined ? { lacksNamespace: true } : {};
 }
 
 /** A key that no Secret may have, such as `admin:password`, is likely a value with a misplaced colon. */

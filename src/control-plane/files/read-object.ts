@@ -6,6 +6,8 @@ export interface ReadObject {
   readonly object: AnyObject;
   /** The document is invalid. This substitute applies if the object has no earlier valid version. */
   readonly standsIn?: true;
+  /** The document states no namespace, so the object is in `default` only by assumption. */
+  readonly lacksNamespace?: true;
   /** Line within the document of a field of the object, or of the object for `''`. */
   readonly lineOf: (path: string) => number;
 }

@@ -31,6 +31,7 @@ import { convertForeignIngresses } from '../migrate/foreign-ingresses.js';
 import { sourceOfClass, withForeignClasses } from '../migrate/ingress-annotations.js';
 import { findConvertedFaults } from './converted-faults.js';
 import { EXIT } from './exit-codes.js';
+import { guessedTargets } from './guessed-namespaces.js';
 import { describeLostMonitoring, MONITORING_KINDS } from './lost-monitoring.js';
 import {
   type ConvertedGateways,
@@ -39,6 +40,7 @@ import {
   conversionSettings,
   describeFinding,
   failure,
+  LOSES_POLICY,
   omittedRoutes,
   readClusterGateways,
   sourcesOf,
@@ -96,6 +98,8 @@ export async function migrateCommand(
     paths.length === 0 && options.gateways !== true,
   );
   const files = paths.length === 0 ? undefined : readMigrationFiles(paths, options.standardInput);
+  const refusal = files && refuseGuessedTargets(files);
+  if (refusal) return printGateways(refusal, options);
   if (options.gateways ?? (files !== undefined && hasOnlyGateways(files) && options.report !== true))
     return printGateways(
       convertGateways(files ?? (await readClusterGateways(options.kubeconfig)), loaded, options),
@@ -103,6 +107,13 @@ export async function migrateCommand(
     );
   const output = await fromIngresses(files, loaded, options);
   return { ...output, report: note + output.report };
+}
+
+function refuseGuessedTargets(files: FilesState): ConvertedGateways | undefined {
+  const problems = guessedTargets([files], files.cluster).map((problem) =>
+    formatProblem({ ...problem, severity: 'error' }),
+  );
+  return problems.length === 0 ? undefined : failure(problems, LOSES_POLICY);
 }
 
 function hasOnlyGateways(files: FilesState): boolean {

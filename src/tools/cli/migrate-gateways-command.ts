@@ -64,7 +64,7 @@ export interface ConvertedGateways {
 const DEDICATED_CLASS = 'trickster-dedicated';
 const OTHER_ROUTE =
   /^(?:\w*Route|Gateway|HTTPProxy|Mapping|TCPIngress|UDPIngress|TransportServer|VirtualServer|VirtualService)(?: of |$)/;
-const LOSES_POLICY = 'a route could lose an access policy';
+export const LOSES_POLICY = 'a route could lose an access policy';
 
 export async function readClusterGateways(
   kubeconfig: string | undefined,
