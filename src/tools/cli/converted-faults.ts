@@ -7,7 +7,7 @@ import { NEWEST } from '../../control-plane/files/tracked-object.js';
 import type { Options } from '../../options/schema.js';
 import { overlay, withDefaultAge } from '../diff/apply-objects.js';
 import { addMissingParents } from './missing-resources.js';
-import { statusProblems } from './status-problems.js';
+import { isNotAllowed, statusProblems } from './status-problems.js';
 import { plannedProblems } from '../../control-plane/planning/planned-problems.js';
 import { isOfKong } from '../../control-plane/apis/foreign-policy.js';
 
@@ -35,10 +35,7 @@ export function findConvertedFaults(
     ...kinds,
     foreignPolicies: (input.foreignPolicies ?? []).filter(isOfKong),
   };
-  const cluster = addMissingParents(
-    overlay(referenced, { ...state.cluster, Namespace: new Map([...state.cluster.Namespace, ...Namespace]) }),
-    options.kubernetes.controllerName,
-  );
+  const cluster = addMissingParents(overlay(referenced, state.cluster), options.kubernetes.controllerName);
   const { statuses, events } = translateSnapshot(options, withDefaultAge(cluster, NEWEST), {
     assumesOwnServices: true,
   });
@@ -49,9 +46,13 @@ export function findConvertedFaults(
     // A route that keeps some of its hostnames is accepted.
     .filter(({ event }) => !event || event.reason === 'HostnameConflict')
     .flatMap((problem) =>
-      statusProblems([problem], state).filter(
+      statusProblems([problem], {
+        ...state,
+        cluster: { ...state.cluster, Namespace: cluster.Namespace },
+      }).filter(
         // The input of a migration has its ReferenceGrants.
-        ({ id, severity }) => severity === 'error' || id === 'RefNotPermitted' || problem.event,
+        ({ id, severity }) =>
+          severity === 'error' || id === 'RefNotPermitted' || isNotAllowed(id) || problem.event,
       ),
     );
   return [...state.problems.filter(({ severity }) => severity === 'error'), ...faults].flatMap(

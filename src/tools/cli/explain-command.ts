@@ -59,15 +59,19 @@ export async function explainCommand(words: readonly string[], options: ExplainO
 }
 
 /**
- * The summary has one YAML document for each socket that could receive the request.
+ * The summary has one YAML document for each socket that could receive the request. One that serves it comes first.
  *
  * @param noEndpoints what it says about a backend without endpoints.
  */
 export function printExplanation(
-  explanation: Explanation,
+  given: Explanation,
   output: string | undefined,
   noEndpoints: string,
 ): string {
+  const explanation = {
+    ...given,
+    ...(given.answers && { answers: given.answers.toSorted((a, b) => rankOf(a) - rankOf(b)) }),
+  };
   if (output === 'json') return `${JSON.stringify(explanation, undefined, 2)}\n`;
   if (output !== undefined) return printYaml(explanation);
   const { request, problem, problems, answers } = explanation;
@@ -75,6 +79,12 @@ export function printExplanation(
     { problem, problems: problems?.map(problemSummary) },
   ];
   return printYamlDocuments(documents.map((one) => ({ request: request && requestText(request), ...one })));
+}
+
+/** A backend comes before a route's own response, such as a redirect, and that before a 404 or a failed handshake. */
+function rankOf({ routeId, response }: ExplainedResponse): number {
+  if (routeId === undefined) return 2;
+  return response ? 1 : 0;
 }
 
 function problemSummary(problem: Problem): object {

@@ -4,6 +4,7 @@ import { diagnosticsOfFiles } from '../../app/translation/diagnostics-of-files.j
 import { useGeoFiles } from '../../app/geo-databases.js';
 import { createSnapshotTranslator } from '../../app/translation/translate-files.js';
 import { formatProblem } from '../../control-plane/files/file-problem.js';
+import type { FilesState } from '../../control-plane/files/files-state.js';
 import { readFiles } from '../../control-plane/files/read-files.js';
 import { NEWEST } from '../../control-plane/files/tracked-object.js';
 import type { Problem } from '../../operations/management/api/overview.js';
@@ -14,10 +15,12 @@ import { usageError } from '../../shared/util/errors.js';
 import { withDefaultAge } from '../diff/apply-objects.js';
 import { EXIT } from './exit-codes.js';
 import { type ExplainOptions, parseRequest, printExplanation } from './explain-command.js';
+import { guessedTargets } from './guessed-namespaces.js';
 import { addMissingCertificates, addMissingResources } from './missing-resources.js';
 import { reportProgress } from './progress/progress.js';
 import type { Translated, TranslateOptions } from './translate-command.js';
 import { namespacesWithUnknownGrants, unknownGrantsText } from './unknown-grants.js';
+import { namespacesWithUnknownLabels, unknownLabelsText } from './unknown-labels.js';
 import { assumingFilters, findProblems } from './validate-command.js';
 
 export type ExplainFilesOptions = Omit<TranslateOptions, 'output'> &
@@ -25,15 +28,26 @@ export type ExplainFilesOptions = Omit<TranslateOptions, 'output'> &
 
 const LIMITS =
   'note: only a running gateway knows addresses, endpoints and their health, what is cached, and objects outside these files';
+const GUESSED_TARGET = 'A policy or its target has no namespace in these files';
 const NOTHING_SERVED =
   'note: these files serve no listener; add the Gateway or the class with another --source, or use --add-missing-resources';
 
-/** The objects of these namespaces are not served here, but a cluster may have their grants. */
-function withUnknownGrants(explanation: Explanation, namespaces: readonly string[]): Explanation {
-  if (namespaces.length === 0) return explanation;
-  const sentences = namespaces
-    .map((name) => ` ${unknownGrantsText(name)}, and the result may differ.`)
-    .join('');
+/** What the result depends on, although the files do not say. */
+function doubtsOf(state: FilesState, withoutGrants: readonly string[]): readonly string[] {
+  return [
+    ...withoutGrants.map(unknownGrantsText),
+    ...namespacesWithUnknownLabels(state.cluster).map(unknownLabelsText),
+    ...(guessedTargets([state], state.cluster).length > 0 ? [GUESSED_TARGET] : []),
+  ];
+}
+
+/** The objects of `namespaces` are not served here, but a cluster may have their grants. */
+function withDoubts(
+  explanation: Explanation,
+  doubts: readonly string[],
+  namespaces: readonly string[],
+): Explanation {
+  const sentences = doubts.map((doubt) => ` ${doubt}, and the result may differ.`).join('');
   const isKnown = ({ id, subject }: Problem): boolean =>
     id !== 'NotGranted' || !namespaces.includes(parseObjectKey(subject).namespace);
   const { problem, problems, answers } = explanation;
@@ -65,7 +79,7 @@ export async function explainFiles(
   const { options: loaded } = loadOptions(options.config);
   if (request.client !== undefined) await useGeoFiles(loaded.geoip);
   const input = options.addMissingResources === true ? addMissingResources(state.cluster, loaded) : undefined;
-  const cluster = withDefaultAge(input ? addMissingCertificates(input.cluster) : state.cluster, NEWEST);
+  const cluster = withDefaultAge(addMissingCertificates(input?.cluster ?? state.cluster), NEWEST);
   const settings = assumingFilters(input?.options ?? loaded, state, options.config);
   const translate = createSnapshotTranslator({ assumesOwnServices: true });
   reportProgress('translating');
@@ -77,7 +91,7 @@ export async function explainFiles(
   );
   return {
     text: printExplanation(
-      withUnknownGrants(diagnosticsOfFiles(served).explain(request) ?? {}, unknown),
+      withDoubts(diagnosticsOfFiles(served).explain(request) ?? {}, doubtsOf(state, unknown), unknown),
       options.output,
       'not in these files',
     ),

@@ -10,6 +10,7 @@ import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import { locate } from '../../control-plane/files/tracked-object.js';
 import type { Reference } from '../../shared/causes/problem-message.js';
 import { dependsOnUnknownGrants, unknownGrantsText } from './unknown-grants.js';
+import { dependsOnUnknownLabels, unknownLabelsText } from './unknown-labels.js';
 
 /** A cluster assigns addresses, and a foreign policy is reported at its own line. */
 const OMITTED: ReadonlySet<ProblemId> = new Set([
@@ -31,12 +32,25 @@ export function statusProblems(
     const tracked = state.objects.get(objectKey(object.kind, object.namespace || undefined, object.name));
     if (!tracked || OMITTED.has(id)) return [];
     if (id === 'InvalidManifest' && state.problems.every(({ severity }) => severity !== 'error')) return [];
-    if (dependsOnUnknownGrants(problem, state.cluster)) {
-      const message = `needs a grant; ${unknownGrantsText(object.namespace)}`;
-      return [{ ...locate(tracked, field), severity: 'warning', message, id }];
-    }
+    const message = doubtOf(problem, state);
+    if (message !== undefined) return [{ ...locate(tracked, field), severity: 'warning', message, id }];
     return [{ ...locate(tracked, field), ...describe(problem, state), id, effect, fix }];
   });
+}
+
+/** Whether a parent refuses the namespace or the kind of a route or ListenerSet. */
+export function isNotAllowed(id: string | undefined): boolean {
+  return id === 'NotAllowed' || id === 'NotAllowedByListeners';
+}
+
+/** Describes a problem that may exist only because the files lack a Namespace. */
+function doubtOf(problem: ObjectProblem, { cluster }: FilesState): string | undefined {
+  const { id, object } = problem;
+  if (dependsOnUnknownGrants(problem, cluster))
+    return `needs a grant; ${unknownGrantsText(object.namespace)}`;
+  return isNotAllowed(id) && dependsOnUnknownLabels(object, cluster)
+    ? `its parent selects namespaces by label; ${unknownLabelsText(object.namespace)}`
+    : undefined;
 }
 
 type Verdict = Pick<FileProblem, 'severity' | 'message'>;

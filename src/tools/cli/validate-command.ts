@@ -37,6 +37,7 @@ import { absentTargets, plannedProblems } from '../../control-plane/planning/pla
 import type { StatusPlan } from '../../control-plane/planning/status-plan.js';
 import { remedyText } from '../../shared/causes/object-problems.js';
 import { RouteGuards } from '../../control-plane/graph/policies/foreign/route-guards.js';
+import { guessedTargets } from './guessed-namespaces.js';
 import { http3QueueWarnings } from './http3-queues.js';
 import { leftAlone } from './left-alone.js';
 
@@ -111,6 +112,7 @@ export function findProblems(
     ...optionWarnings(loaded, config),
     ...firewallProblems(state, configuration, loaded.engine.waf, config),
     ...likelyMistakes(state),
+    ...guessedTargets([state], state.cluster),
     ...acmeHints(state),
     ...unsafeCaching(state, configuration),
     ...stepOrderWarnings(state, configuration),
