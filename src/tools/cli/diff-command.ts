@@ -1,5 +1,5 @@
 import { type Assumptions, createSnapshotTranslator } from '../../app/translation/translate-files.js';
-import { type ClusterSnapshot, EMPTY_CLUSTER } from '../../control-plane/apis/cluster-snapshot.js';
+import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
 import { formatProblem } from '../../control-plane/files/file-problem.js';
 import type { FilesState } from '../../control-plane/files/files-state.js';
 import { NO_OBJECT } from '../../control-plane/files/identify.js';
@@ -12,15 +12,19 @@ import { loadOptions } from '../../options/parse-options.js';
 import type { Options } from '../../options/schema.js';
 import { OperatorError, usageError } from '../../shared/util/errors.js';
 import { overlay, withAges, withDefaultAge } from '../diff/apply-objects.js';
-import { diffTranslations } from '../diff/diff-translations.js';
+import { diffTranslations, type Version } from '../diff/diff-translations.js';
 import { type Diff, type Finding, FINDING_KINDS, type Inconclusive } from '../diff/finding.js';
 import { type DiffFormat, printDiff } from '../diff/print-diff.js';
 import { memoized } from '../diff/settings.js';
 import { EXIT } from './exit-codes.js';
+import { guessedTargets } from './guessed-namespaces.js';
 import { addMissingCertificates, addMissingResources } from './missing-resources.js';
 import { reportProgress } from './progress/progress.js';
 import { namespacesWithUnknownGrants, unknownGrantsText } from './unknown-grants.js';
+import { unservedChanges } from './unserved-changes.js';
 import type { Report } from './validate-command.js';
+
+type Sides = readonly [before: ClusterSnapshot, after: ClusterSnapshot];
 
 export interface DiffOptions {
   readonly output?: DiffFormat;
@@ -34,6 +38,8 @@ export interface DiffOptions {
   readonly config?: string;
   /** What the caller knows to be missing from the inputs. */
   readonly notes?: (translations: readonly [Translation, Translation]) => readonly Inconclusive[];
+  /** The settings are only the defaults, so another controller's IngressClass may be one that the gateway serves. */
+  readonly lacksSettings?: boolean;
   /** For `diff -n`, which has its settings from the gateway instead of a configuration file. */
   readonly assumptions?: Assumptions;
   /** What the path `-` stands for. */
@@ -48,34 +54,62 @@ export function diffCommand(oldPath: string, newPath: string, options: DiffOptio
   }
   // Most documents are the same on both sides, and parsing is most of the work.
   const read = memoized(readDocument);
-  const shared = common.length > 0 ? readObjects(common, standardInput, read) : EMPTY_CLUSTER;
-  const before = overlay(shared, readObjects([oldPath], standardInput, read));
-  const after = overlay(shared, readObjects([newPath], standardInput, read));
-  const sides =
-    options.standalone === true ? ([before, after] as const) : assumingCertificates(before, after);
-  return diffClusters(sides, loadOptions(options.config).options, options);
+  const shared = readValid(common, standardInput, read);
+  const old = readValid([oldPath], standardInput, read);
+  const changed = readValid([newPath], standardInput, read);
+  const before = overlay(shared.cluster, old.cluster);
+  const after = overlay(shared.cluster, changed.cluster);
+  const settings = loadOptions(options.config).options;
+  // A directory for `run --source` has all that its gateway knows.
+  if (options.standalone === true) return diffClusters([before, after], settings, options);
+  const notes = [
+    ...guessedTargetNotes([shared, old], before),
+    ...guessedTargetNotes([shared, changed], after),
+  ];
+  return diffClusters(assumingCertificates([before, after], settings, options), settings, {
+    ...options,
+    lacksSettings: options.config === undefined,
+    notes: () => notes,
+  });
 }
 
-/** A certificate is assumed to exist in the cluster if a listener used it before the change and neither input has it. */
-function assumingCertificates(
-  before: ClusterSnapshot,
-  after: ClusterSnapshot,
-): readonly [ClusterSnapshot, ClusterSnapshot] {
-  const assumed = [...addMissingCertificates(before).Secret].filter(
-    ([key]) => !before.Secret.has(key) && !after.Secret.has(key),
-  );
-  const complete = (side: ClusterSnapshot): ClusterSnapshot => ({
-    ...side,
-    Secret: new Map([...side.Secret, ...assumed]),
-  });
-  return [complete(before), complete(after)];
+export function guessedTargetNotes(
+  inputs: readonly FilesState[],
+  cluster: ClusterSnapshot,
+): readonly Inconclusive[] {
+  return guessedTargets(inputs, cluster).map(({ object, message }) => ({
+    subject: `${object?.kind ?? ''} ${object?.namespace ?? ''}/${object?.name ?? ''}`,
+    reason: `it ${message}`,
+  }));
+}
+
+/**
+ * A listener's certificate that neither input has is assumed to be in the cluster. One that the change introduces is
+ * assumed only if no request would be lost without it, because its name may be misspelled.
+ */
+function assumingCertificates([before, after]: Sides, settings: Options, options: DiffOptions): Sides {
+  const missingIn = (side: ClusterSnapshot): ClusterSnapshot['Secret'] =>
+    new Map(
+      [...addMissingCertificates(side).Secret].filter(
+        ([key]) => !before.Secret.has(key) && !after.Secret.has(key),
+      ),
+    );
+  const assuming = (secrets: ClusterSnapshot['Secret']): Sides => [
+    { ...before, Secret: new Map([...before.Secret, ...secrets]) },
+    { ...after, Secret: new Map([...after.Secret, ...secrets]) },
+  ];
+  const used = missingIn(before);
+  const all = new Map([...missingIn(after), ...used]);
+  if (all.size === used.size) return assuming(used);
+  const { diff } = compareClusters(assuming(used), settings, { ...options, assumesEndpoints: true });
+  return assuming(diff.findings.some(({ kind }) => kind === 'unreachable') ? used : all);
 }
 
 function compareClusters(
-  [before, after]: readonly [ClusterSnapshot, ClusterSnapshot],
+  [before, after]: Sides,
   settings: Options,
   options: DiffOptions & { readonly assumesEndpoints: boolean },
-): { readonly old: Translation; readonly changed: Translation; readonly diff: Diff } {
+): { readonly old: Version; readonly changed: Version; readonly diff: Diff } {
   // The configuration file may allow filters. Assuming that it does not would hide every change to their rules.
   const isConfigured = [options.config, options.assumptions].some((source) => source !== undefined);
   const classDefaults = { ...settings.classDefaults, ...(!isConfigured && { filters: true }) };
@@ -84,11 +118,12 @@ function compareClusters(
     assumesOwnServices: true,
     assumesEndpoints: options.assumesEndpoints,
   });
-  const translate = (cluster: ClusterSnapshot) => {
+  const translate = (cluster: ClusterSnapshot): Version => {
     reportProgress('translating');
     const given = { cluster, options: { ...settings, classDefaults } };
-    const input = options.addMissingResources === true ? addMissingResources(cluster, given.options) : given;
-    return translateSnapshot(input.options, input.cluster);
+    const input =
+      options.addMissingResources === true ? addMissingResources(cluster, given.options, before) : given;
+    return { ...translateSnapshot(input.options, input.cluster), cluster: input.cluster };
   };
   const [old, changed] =
     options.standalone === true
@@ -99,11 +134,7 @@ function compareClusters(
   return { old, changed, diff };
 }
 
-export function diffClusters(
-  sides: readonly [ClusterSnapshot, ClusterSnapshot],
-  settings: Options,
-  options: DiffOptions,
-): Report {
+export function diffClusters(sides: Sides, settings: Options, options: DiffOptions): Report {
   const [before, after] = sides;
   const { old, changed, diff } = compareClusters(sides, settings, { ...options, assumesEndpoints: true });
   const findings = [...diff.findings, ...lostWithIdleCanaries(sides, settings, options, diff)].sort(
@@ -119,9 +150,10 @@ export function diffClusters(
   const notes = [
     ...(options.notes?.([old, changed]) ?? []),
     ...ofGrants,
-    ...(isNothingServed ? [NOTHING_SERVED] : []),
+    ...(isNothingServed ? [NOTHING_SERVED] : unservedChanges([old, changed], options.lacksSettings !== true)),
   ];
-  const reported = { findings, inconclusive: [...notes, ...diff.inconclusive] };
+  const distinct = new Map(notes.map((note) => [`${note.subject} ${note.reason}`, note]));
+  const reported = { findings, inconclusive: [...distinct.values(), ...diff.inconclusive] };
   return {
     text: printDiff(reported, options.output ?? 'text'),
     exitCode: fails(reported, options.failOn ?? []) ? EXIT.input : EXIT.fine,
@@ -130,7 +162,7 @@ export function diffClusters(
 
 /** The main backend gets the share of a canary without endpoints, so it must work even behind a weight of 100. */
 function lostWithIdleCanaries(
-  [before, after]: readonly [ClusterSnapshot, ClusterSnapshot],
+  [before, after]: Sides,
   settings: Options,
   options: DiffOptions,
   withReadyCanaries: Diff,
@@ -173,12 +205,13 @@ export function readApplied(
   paths: readonly string[],
   standardInput: Buffer | undefined,
   read = readDocument,
-): ClusterSnapshot {
-  const { cluster, files, problems } = readValid(paths, standardInput, read);
+): FilesState {
+  const state = readValid(paths, standardInput, read);
+  const { files, problems } = state;
   const hasObject = files
     .values()
     .some(({ objects, foreign }) => objects.length > 0 || foreign.some(({ kind }) => isApplied(kind)));
-  if (hasObject) return cluster;
+  if (hasObject) return state;
   const lines = [...problems.map(formatProblem), `No Kubernetes object found in ${paths.join(', ')}`];
   throw new OperatorError('ERR_CONFIG_INVALID', lines.join('\n'));
 }

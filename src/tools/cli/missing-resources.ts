@@ -1,7 +1,12 @@
 import { ROUTE_KINDS } from '../../control-plane/apis/gap-scope.js';
 import { parseNamespacedName } from '../../shared/formats/object-keys.js';
-import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
+import {
+  type ClusterSnapshot,
+  clusterOf,
+  type ObjectMaps,
+} from '../../control-plane/apis/cluster-snapshot.js';
 import type { Ingress } from '../../control-plane/apis/ingress/ingress.js';
+import type { KubernetesObject } from '../../control-plane/apis/meta.js';
 import { parseObject } from '../../control-plane/apis/validate.js';
 import { fallbackCertificate } from '../../control-plane/secrets/fallback-certificate.js';
 import { servingControllers } from '../../app/translation/translation-settings.js';
@@ -25,9 +30,20 @@ interface Input {
 /**
  * Invents what lone routes and Ingresses need, so that their translation can be looked at: the Services and Gateways that
  * they name, and their classes. Only what is not there is made.
+ *
+ * @param before the objects before a change. One that the change deletes stays deleted.
  */
-export function addMissingResources(cluster: ClusterSnapshot, options: Options): Input {
-  return assumeServed(addMissingServices(cluster), options);
+export function addMissingResources(
+  given: ClusterSnapshot,
+  options: Options,
+  before: ClusterSnapshot = given,
+): Input {
+  const input = assumeServed(addMissingServices(given), options);
+  const [all, now, old]: readonly [ObjectMaps, ObjectMaps, ObjectMaps] = [input.cluster, given, before];
+  const kept = clusterOf(
+    (kind) => new Map([...all[kind]].filter(([key]) => now[kind].has(key) || !old[kind].has(key))),
+  );
+  return { ...input, cluster: { ...input.cluster, ...kept } };
 }
 
 /** Invents the missing Services of routes and Ingresses. */
@@ -226,6 +242,11 @@ function inventClass(name: string, controllerName: string, parameters: object | 
 function metadataOf(key: string) {
   const { namespace, name } = parseNamespacedName(key);
   return { namespace, name, ...invented(key) };
+}
+
+/** Whether this file has made the object. */
+export function isGenerated(object: KubernetesObject | undefined): boolean {
+  return object?.metadata.uid?.startsWith('invented/') === true;
 }
 
 function invented(key: string) {

@@ -90,7 +90,7 @@ function exposuresOf(plan: StatusPlan): ReadonlyMap<string, readonly Exposure[]>
 }
 
 /** A translation with its input. The selectors of Services decide where requests will go. */
-type Version = Translation & { readonly cluster: ClusterSnapshot };
+export type Version = Translation & { readonly cluster: ClusterSnapshot };
 
 export function diffTranslations(before: Version, after: Version): Diff {
   const sides = [

@@ -1,5 +1,5 @@
 import { overlay } from '../../diff/apply-objects.js';
-import { diffClusters, type DiffOptions, readApplied } from '../diff-command.js';
+import { diffClusters, type DiffOptions, guessedTargetNotes, readApplied } from '../diff-command.js';
 import type { Report } from '../validate-command.js';
 import type { Kubectl } from './kubectl.js';
 import { readInstallation, readLiveCluster } from './live-cluster.js';
@@ -18,5 +18,9 @@ export async function diffLive(
     subject: kind,
     reason: 'you may not list this kind in all namespaces, so the comparison lacks its objects',
   }));
-  return diffClusters([cluster, overlay(cluster, applied)], settings, { ...flags, notes: () => notes });
+  const after = overlay(cluster, applied.cluster);
+  return diffClusters([cluster, after], settings, {
+    ...flags,
+    notes: () => [...notes, ...guessedTargetNotes([applied], after)],
+  });
 }

@@ -43,7 +43,7 @@ export async function diffNamespace(
   flags: DiffOptions & { readonly namespace: string },
 ): Promise<Report> {
   const { namespace } = flags;
-  const files = readApplied(paths, flags.standardInput, (text, keeps) =>
+  const { cluster: files } = readApplied(paths, flags.standardInput, (text, keeps) =>
     readDocument(text, keeps, namespace),
   );
   const applied = objectsIn(namespace, files);

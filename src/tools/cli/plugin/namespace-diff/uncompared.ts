@@ -10,12 +10,9 @@ import {
 } from '../../../../control-plane/apis/ingress/former-controller.js';
 import { SOLVER_NAMESPACES } from '../../../../control-plane/apis/ingress/implied-names.js';
 import type { Kind } from '../../../../control-plane/apis/kinds.js';
-import { isCanary } from '../../../../control-plane/ingress/canaries.js';
-import { isBad } from '../../../../control-plane/planning/condition-state.js';
-import { partsOf, plannedProblems } from '../../../../control-plane/planning/planned-problems.js';
+import { plannedProblems } from '../../../../control-plane/planning/planned-problems.js';
 import type { Translation } from '../../../../control-plane/translation/translation.js';
 import { routeId } from '../../../../operations/diagnostics/object-ids.js';
-import { POLICY_KINDS } from '../../../../operations/diagnostics/policy-index.js';
 import type { GatewayFacts } from '../../../../operations/namespace-view/gateway-facts.js';
 import {
   countRoutes,
@@ -52,7 +49,6 @@ export function uncompared(
   const notes = [
     ...facts.withheld,
     ...unknownParents(comparison),
-    ...unservedObjects(comparison, routes.flat(), translations),
     ...unknownHosts(comparison, routes),
     ...movedRoutes(routes),
     ...unusedCertificates(namespace, translations),
@@ -94,36 +90,6 @@ function unknownParents({ namespace, facts, sides }: Comparison): readonly Incon
       'the default Gateways of other namespaces are not known',
     ),
   ];
-}
-
-function unservedObjects(
-  { applied }: Comparison,
-  routes: readonly ServedRoute[],
-  translations: Sides<Translation>,
-): readonly Inconclusive[] {
-  // A canary has no routes. Its backend is compared as part of the main Ingress.
-  const accepted = translations
-    .flatMap(({ statuses }) => [...statuses])
-    .filter(({ object, status }) =>
-      status.shape === 'ingress'
-        ? isCanary(applied.Ingress.get(`${object.namespace}/${object.name}`))
-        : status.shape === 'policy' &&
-          partsOf(status).some(({ conditions }) =>
-            conditions.some((one) => one.type === 'Accepted' && !isBad(one)),
-          ),
-    );
-  const served = new Set([
-    ...routes.map(({ route }) => routeId(route)),
-    ...accepted.map(({ object: { kind, namespace, name } }) => `${kind}/${namespace}/${name}`),
-  ]);
-  const objects: ObjectMaps = applied;
-  const unserved = [...ROUTE_KINDS, 'Ingress' as const, ...POLICY_KINDS]
-    .flatMap((kind) => [...objects[kind].keys()].map((key) => `${kind}/${key}`))
-    .filter((id) => !served.has(id));
-  return notesOn(
-    unserved.map(describeObjectKey),
-    'it is served neither before nor after the change, so it was not compared',
-  );
 }
 
 function unknownHosts(

@@ -1,0 +1,236 @@
+import { expect } from 'chai';
+
+import { diffCommand, type DiffOptions } from '../../../../src/tools/cli/diff-command.js';
+import { explainFiles } from '../../../../src/tools/cli/explain-files.js';
+import { migrateCommand, type MigrateOutput } from '../../../../src/tools/cli/migrate-command.js';
+import { type Report, validateCommand } from '../../../../src/tools/cli/validate-command.js';
+import * as k8s from '../../../support/manifests.js';
+import { TemporaryDirectory } from '../../../support/temporary-directory.js';
+
+const listener = (namespaces: object): object => ({
+  name: 'http',
+  port: 80,
+  protocol: 'HTTP',
+  allowedRoutes: { namespaces },
+});
+const EDGE = { name: 'edge', namespace: 'infra' };
+const PLATFORM = [k8s.gatewayClass(), k8s.gateway('infra/edge', [listener({ from: 'All' })])];
+const SELECTING = [
+  k8s.gatewayClass(),
+  k8s.gateway('infra/edge', [listener({ from: 'Selector', selector: { matchLabels: { team: 'yes' } } })]),
+];
+const SERVICE = k8s.service('shop/web');
+const OFFICE = { ipACL: { allow: ['10.0.0.0/8'] } };
+const POLICY = k8s.trafficPolicy('shop/office', 'web', OFFICE);
+const route = (parent: object = EDGE, id = 'shop/web', backend = 'web'): k8s.Manifest =>
+  k8s.httpRoute(id, parent, [k8s.ruleTo(backend)], { hostnames: ['shop.test'] });
+
+describe('commands with a part of a cluster', () => {
+  let directory: TemporaryDirectory;
+  beforeEach(() => (directory = new TemporaryDirectory()));
+  afterEach(() => {
+    directory.remove();
+  });
+
+  function file(name: string, objects: readonly object[]): string {
+    directory.write(name, k8s.jsonOf(objects));
+    return `${directory.path}/${name}`;
+  }
+
+  function diff(
+    common: readonly object[],
+    before: readonly object[],
+    after: readonly object[],
+    options: DiffOptions = {},
+  ): Report {
+    return diffCommand(file('old.yaml', before), file('new.yaml', after), {
+      common: [file('common.yaml', common)],
+      failOn: ['unprotected', 'shared', 'unreachable'],
+      ...options,
+    });
+  }
+
+  function expectFailure({ text, exitCode }: Report, message: string): void {
+    expect(text).to.contain(message);
+    expect(exitCode).to.equal(1);
+  }
+
+  describe('diff', () => {
+    it('is inconclusive if the labels of a missing Namespace decide', () => {
+      const report = diff([...SELECTING, SERVICE, route()], [POLICY], []);
+      expectFailure(report, 'TricksterTrafficPolicy shop/office: Namespace shop is not in these files');
+    });
+
+    it('is inconclusive if the target of a changed policy is missing', () => {
+      expectFailure(diff(PLATFORM, [POLICY], []), 'served neither before nor after the change');
+    });
+
+    it("is inconclusive if a Gateway's policy changes, and the inputs have none of its routes", () => {
+      const policy = k8s.trafficPolicy('infra/office', { kind: 'Gateway', name: 'edge' }, OFFICE);
+      expectFailure(diff(PLATFORM, [policy], []), 'INCONCLUSIVE  TricksterTrafficPolicy infra/office');
+      expectFailure(diff([...PLATFORM, SERVICE, route()], [policy], []), 'UNPROTECTED');
+    });
+
+    it('is inconclusive if a served route gains a parent that is missing', () => {
+      const both = k8s.httpRoute('shop/web', EDGE, [k8s.ruleTo('web')], {
+        hostnames: ['shop.test'],
+        parentRefs: [EDGE, { name: 'public' }],
+      });
+      expectFailure(diff([...PLATFORM, SERVICE], [route()], [both]), 'Gateway shop/public is served neither');
+    });
+
+    it('is inconclusive if the backend of an unserved route is deleted', () => {
+      expectFailure(
+        diff([...PLATFORM, route({ name: 'gone' })], [SERVICE], []),
+        'the change of Service shop/web',
+      );
+    });
+
+    it('passes an unchanged object that is not served', () => {
+      const stale = [
+        route({ name: 'gone' }, 'shop/old', 'old'),
+        k8s.trafficPolicy('shop/old', 'older', OFFICE),
+      ];
+      const { text, exitCode } = diff([...PLATFORM, SERVICE, route()], stale, [...stale, POLICY]);
+      expect(text).to.contain('1 change: 1 protected');
+      expect(exitCode).to.equal(0);
+    });
+
+    it('passes the routes of another controller, if the inputs have its class', () => {
+      const istio = k8s.gatewayClass('istio', { controllerName: 'istio.io/gateway-controller' });
+      const common = [...PLATFORM, k8s.gateway('shop/mesh', [listener({})], { gatewayClassName: 'istio' })];
+      const tls = k8s.manifest('BackendTLSPolicy', 'shop/tls', {
+        targetRefs: [{ group: '', kind: 'Service', name: 'web' }],
+        validation: { hostname: 'web.test', wellKnownCACertificates: 'System' },
+      });
+      const added = [
+        SERVICE,
+        tls,
+        route({ name: 'mesh' }),
+        route({ group: '', kind: 'Service', name: 'web' }, 'shop/inner'),
+      ];
+      expect(diff([...common, istio], [], added)).to.include({
+        text: 'No change in behavior.\n',
+        exitCode: 0,
+      });
+      expectFailure(diff(common, [], added), 'INCONCLUSIVE  HTTPRoute shop/web');
+    });
+
+    it("needs the configuration file to tell that an IngressClass is another controller's", () => {
+      const common = [...PLATFORM, SERVICE, k8s.ingressClass()];
+      const ingress = k8s.ingress('shop/web', { rules: [k8s.ingressRule('shop.test', 'web')] });
+      expectFailure(diff(common, [ingress], []), 'INCONCLUSIVE  Ingress shop/web');
+      expect(diff(common, [ingress], [], { config: file('config.yaml', [{}]) }).exitCode).to.equal(0);
+    });
+
+    it('does not generate an object that the change deletes', () => {
+      expectFailure(
+        diff([...PLATFORM, route()], [SERVICE], [], { addMissingResources: true }),
+        'UNREACHABLE',
+      );
+    });
+
+    it('is inconclusive if a route moves to a generated Gateway', () => {
+      const report = diff([], [route()], [route({ name: 'public' })], { addMissingResources: true });
+      expectFailure(report, 'it attaches to another Gateway');
+    });
+  });
+
+  describe('without the Secret of a listener', () => {
+    const site = (name: string, secret = 'tls'): readonly object[] => [
+      k8s.gateway(`${name}/own`, [
+        {
+          name: 'https',
+          port: 443,
+          protocol: 'HTTPS',
+          hostname: `${name}.test`,
+          tls: { certificateRefs: [{ name: secret }] },
+        },
+      ]),
+      k8s.service(`${name}/web`),
+      k8s.httpRoute(`${name}/web`, 'own', [k8s.ruleTo('web')]),
+    ];
+
+    it('diff passes a new site, but not a certificate that a site may lose', () => {
+      expect(diff(PLATFORM, site('shop'), [...site('shop'), ...site('blog')]).exitCode).to.equal(0);
+      expectFailure(diff(PLATFORM, site('shop'), site('shop', 'tsl')), 'UNREACHABLE');
+    });
+
+    it('explain finds the rule, and warns about the Secret', async () => {
+      const { text, problems } = await explainFiles(
+        ['https://shop.test/'],
+        [file('a.yaml', [...PLATFORM, ...site('shop')])],
+        {},
+      );
+      expect(text).to.contain('matches rule 0 of HTTPRoute shop/web');
+      expect(problems.join('\n')).to.contain('Secret shop/tls is not in these files');
+    });
+  });
+
+  it('explain leads with the Gateway that serves the URL', async () => {
+    const gateways = ['a', 'b'].map((name) =>
+      k8s.gateway(`shop/${name}`, [listener({})], { gatewayClassName: 'trickster-dedicated' }),
+    );
+    for (const name of ['a', 'b']) {
+      const objects = [...gateways, SERVICE, route({ name })];
+      const { text } = await explainFiles(['http://shop.test/'], [file('a.yaml', objects)], {
+        addMissingResources: true,
+      });
+      expect(text.split('---\n').map((one) => one.includes('matches rule 0'))).to.deep.equal([true, false]);
+    }
+  });
+
+  it('validate only warns about a route whose Namespace may have the label', () => {
+    const objects = [...SELECTING, SERVICE, route()];
+    const { text, exitCode } = validateCommand([file('a.yaml', objects)]);
+    expect(text).to.contain('its labels are unknown');
+    expect(exitCode).to.equal(0);
+    expectFailure(
+      validateCommand([file('a.yaml', [...objects, k8s.manifest('Namespace', 'shop')])]),
+      'NotAllowedByListeners',
+    );
+  });
+
+  describe('migrate', () => {
+    const guard = (
+      id: string,
+      targets: object = { targetRefs: [k8s.routeRef('web')] },
+      spec: object = { authorization: { defaultAction: 'Deny' } },
+    ): object => k8s.manifest('SecurityPolicy gateway.envoyproxy.io/v1alpha1', id, { ...targets, ...spec });
+    const migrate = (objects: readonly object[]): Promise<MigrateOutput> => {
+      const envoy = k8s.gatewayClass('trickster', {
+        controllerName: 'gateway.envoyproxy.io/gatewayclass-controller',
+      });
+      const source = file('a.yaml', [envoy, ...PLATFORM.slice(1), ...objects]);
+      return migrateCommand([source], {
+        gateways: true,
+        gatewayClass: 'new',
+        gatewayNamespace: 'infra',
+        output: 'yaml',
+      });
+    };
+
+    for (const [title, objects] of Object.entries({
+      'a policy': [route(), guard('guard')],
+      'a policy with a selector': [route(), guard('guard', { targetSelectors: [{ kind: 'HTTPRoute' }] })],
+      "a policy of this gateway's own": [route(), k8s.trafficPolicy('office', 'web', OFFICE)],
+      'the target of a policy': [route(EDGE, 'web'), guard('shop/guard')],
+    }))
+      it(`prints nothing if ${title} may be in another namespace`, async () => {
+        const { text, report, exitCode } = await migrate(objects);
+        expect({ text, exitCode }).to.deep.equal({ text: '', exitCode: 1 });
+        expect(report).to.contain('kubectl kustomize');
+      });
+
+    for (const [title, objects] of Object.entries({
+      'neither a policy nor its target has a namespace': [route(EDGE, 'web'), guard('guard')],
+      'a policy states another namespace than the route': [route(), guard('default/guard')],
+      'the policy without a namespace restricts nothing': [route(), guard('cors', undefined, { cors: {} })],
+    }))
+      it(`converts if ${title}`, async () => {
+        const { text, exitCode } = await migrate(objects);
+        expect(text).to.contain('kind: HTTPRoute');
+        expect(exitCode).to.equal(0);
+      });
+  });
+});
