@@ -15,7 +15,16 @@ interface BadCondition {
 
 /** Reports the conditions that turn bad, of objects in any namespace. */
 export function compareConditions(before: StatusPlan, after: StatusPlan, findings: FindingSet): void {
-  const known = new Set(badConditions(before).map(keyOf));
+  const old = badConditions(before);
+  const known = new Set(old.map(keyOf));
+  const remaining = new Set([...after].map(subjectOf));
+  // A removed route may have served requests with a backend that the inputs lack.
+  for (const { subject, condition } of old)
+    if (condition.reason === 'BackendNotFound' && !remaining.has(subject))
+      findings.addInconclusive(
+        subject,
+        'it is no longer served, but its backend is not in the inputs, so its traffic was not compared',
+      );
   const unresolved = new Set<string>();
   for (const bad of badConditions(after)) {
     const { subject, part, condition } = bad;
@@ -51,13 +60,18 @@ function lacksAddress({ status }: PlannedStatus): boolean {
   );
 }
 
+function subjectOf({ object: { kind, namespace, name } }: PlannedStatus): string {
+  return `${kind} ${namespace === '' ? '' : `${namespace}/`}${name}`;
+}
+
 function keyOf({ subject, part, condition }: BadCondition): string {
   return `${subject} ${part} ${condition.type} ${condition.reason}`;
 }
 
 export function badConditions(plan: StatusPlan): readonly BadCondition[] {
-  return [...plan].flatMap(({ object: { kind, namespace, name }, status }) => {
-    const subject = `${kind} ${namespace === '' ? '' : `${namespace}/`}${name}`;
+  return [...plan].flatMap((planned) => {
+    const { status } = planned;
+    const subject = subjectOf(planned);
     const parents = status.shape === 'route' && status.parents.length > 1 ? status.parents : [];
     return partsOf(status).flatMap(({ name: listener, conditions }, index) => {
       const parent = parents[index]?.parentRef.name;

@@ -133,21 +133,23 @@ describe('explain --source', function () {
       expect(run(['--source', '-', 'http://shop.test']).stderr).to.include('--add-missing-resources');
     });
 
-    it('generates the certificate of an HTTPS listener only on request', () => {
+    it('assumes the certificate of an HTTPS listener, with a warning', () => {
       const tls = { certificateRefs: [{ name: 'issued-later' }] };
       const secure = k8s.gateway('shop/gw', [{ name: 'https', protocol: 'HTTPS', port: 443, tls }]);
       const input = `${LONE}---\n${k8s.yamlOf([k8s.gatewayClass(), secure])}`;
       const words = ['--source', '-', 'https://shop.test'];
-      expect(run(words, input).stdout).to.include('is not served').and.include('shop/issued-later');
-      expect(run(['--add-missing-resources', ...words], input).stdout).to.include('matches rule 0');
+      const { stdout, stderr } = run(words, input);
+      expect(stdout).to.include('matches rule 0');
+      expect(stderr).to.include('Secret shop/issued-later is not in these files');
     });
 
-    it('blames a missing certificate, and not the address that files cannot have', () => {
+    it('blames an invalid certificate, and not the address that files cannot have', () => {
       const tls = { certificateRefs: [{ name: 'issued-later' }] };
       const listeners = [
         { name: 'http', protocol: 'HTTP', port: 80 },
         { name: 'https', protocol: 'HTTPS', port: 443, tls },
       ];
+      const empty = k8s.tlsSecret('shop/issued-later', { certificate: '', privateKey: '' });
       const published = k8s.manifest('Service', 'trickster-gateway/trickster-gateway', {
         type: 'LoadBalancer',
         ports: [
@@ -155,7 +157,7 @@ describe('explain --source', function () {
           { name: 'https', port: 443 },
         ],
       });
-      const input = k8s.yamlOf([k8s.gatewayClass(), k8s.gateway('shop/gw', listeners), published]);
+      const input = k8s.yamlOf([k8s.gatewayClass(), k8s.gateway('shop/gw', listeners), published, empty]);
       const config = '--config=config/production/kustomize/trickster-gateway.yaml';
       const { stdout } = run(['--source', '-', config, 'https://shop.test'], input);
       expect(stdout).to.include('shop/issued-later').and.not.include('no address');

@@ -86,6 +86,10 @@ describe('commands with a part of a cluster', () => {
       );
     });
 
+    it('is inconclusive if a route is deleted whose Service is missing', () => {
+      expectFailure(diff(PLATFORM, [route()], []), 'its backend is not in the inputs');
+    });
+
     it('passes an unchanged object that is not served', () => {
       const stale = [
         route({ name: 'gone' }, 'shop/old', 'old'),

@@ -96,8 +96,8 @@ describe('a cluster that is split into folders', () => {
     });
   }
 
-  it('fails diff for each change that fails it for the whole', () => {
-    fc.assert(
+  it('fails diff for each change that fails it for the whole', async () => {
+    await fc.assert(
       fc.property(split, fc.constantFrom(...HARMFUL_CHANGES), (one, change) => {
         expect(diff(whole(one), change).text).to.match(/UNPROTECTED|UNREACHABLE/);
         const { text, exitCode } = diff(one, change);
@@ -107,9 +107,9 @@ describe('a cluster that is split into folders', () => {
     );
   });
 
-  it('passes diff for a harmless change, or is inconclusive', () => {
+  it('passes diff for a harmless change, or is inconclusive', async () => {
     const change = { policy: k8s.trafficPolicy('shop/office', 'web', { ipACL: { allow: ['10.0.0.0/9'] } }) };
-    fc.assert(
+    await fc.assert(
       fc.property(split, (one) => {
         expect(diff(whole(one), change).exitCode).to.equal(0);
         const { text, exitCode } = diff(one, change);
@@ -120,8 +120,8 @@ describe('a cluster that is split into folders', () => {
     );
   });
 
-  it('passes validate, as the whole does', () => {
-    fc.assert(
+  it('passes validate, as the whole does', async () => {
+    await fc.assert(
       fc.property(split, (one) => {
         const { text, exitCode } = validateCommand(foldersOf(one));
         expect(exitCode, text).to.equal(0);
@@ -132,7 +132,7 @@ describe('a cluster that is split into folders', () => {
 
   it('gets the route and its policy from explain, or what explain lacks', async () => {
     await fc.assert(
-      fc.asyncProperty(split, async (one) => {
+      fc.property(split, async (one) => {
         const { text, problems } = await explainFiles(['http://shop.test/'], foldersOf(one), {});
         if (/matches rule 0[^]*TricksterTrafficPolicy \w+\/office/.test(text)) return;
         const doubt = text.includes('matches rule 0')
@@ -161,7 +161,7 @@ describe('a cluster that is split into folders', () => {
       return (await migrateCommand(paths, flags)).text;
     };
     await fc.assert(
-      fc.asyncProperty(split, async (one) => {
+      fc.property(split, async (one) => {
         expect(await migrate(whole(one))).to.match(/10\.0\.0\.0\/8[^]*^kind: HTTPRoute/m);
         const text = await migrate(one);
         if (/^kind: HTTPRoute/m.test(text)) expect(text).to.contain('10.0.0.0/8');
