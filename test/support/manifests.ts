@@ -45,7 +45,9 @@ export function dated(type: string, id: string, spec: object, metadata: object =
 
 /** One document for each object, without aliases or undefined fields. */
 export function yamlOf(objects: readonly object[]): string {
-  return objects.map((object) => stringify(JSON.parse(JSON.stringify(object)))).join('---\n');
+  return objects
+    .map((object) => stringify(JSON.parse(JSON.stringify(object)), { compat: 'yaml-1.1' }))
+    .join('---\n');
 }
 
 /** The same as JSON documents, which are faster to write and to read. */

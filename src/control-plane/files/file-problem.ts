@@ -19,6 +19,8 @@ export interface FileProblem extends Partial<Pick<ProblemRecord, 'id' | 'field' 
   readonly mayRestrict?: true;
   /** The file is a template as a whole, or the object has an unexpanded placeholder. */
   readonly template?: 'file' | 'value';
+  /** The document is encrypted or is no mapping, and nothing shows that it is a manifest. */
+  readonly mayBeOfOtherProgram?: true;
   /** Another definition of the same object applies instead of this one. */
   readonly isDuplicate?: true;
 }

@@ -7,6 +7,7 @@ import {
   parseAllDocuments,
   type Document,
   type Node,
+  type ScalarTag,
   visit,
 } from 'yaml';
 
@@ -23,6 +24,14 @@ export interface ParsedDocument {
    */
   readonly lineOf: (path: string) => number;
 }
+
+/** kubectl also reads these words of YAML 1.1 as booleans. The core schema has `true` and `false`. */
+const BOOLEAN_WORDS: ScalarTag = {
+  tag: 'tag:yaml.org,2002:bool',
+  default: true,
+  test: /^(?:[yYnN]|[yY]es|YES|[nN]o|NO|[oO]n|ON|[oO]ff|OFF)$/,
+  resolve: (word) => /^(?:y|on)/i.test(word),
+};
 
 /**
  * Keys are strings, as in JSON. The text may belong to a Secret, so messages never quote it and the library logs
@@ -50,7 +59,7 @@ interface Tree {
 
 function parseTree(text: string): Tree {
   const lines = new LineCounter();
-  const documents = parseAllDocuments(text, { ...OPTIONS, lineCounter: lines });
+  const documents = parseAllDocuments(text, { ...OPTIONS, customTags: [BOOLEAN_WORDS], lineCounter: lines });
   if (!Array.isArray(documents)) return { documents: [], lines };
   const present = documents.filter(({ contents, errors }) => !isEmpty(contents) || errors.length > 0);
   return { documents: present, lines };

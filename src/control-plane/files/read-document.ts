@@ -1,5 +1,5 @@
 import { toExactLength } from '../../shared/util/collections/collections.js';
-import { isRecord, recordOf } from '../../shared/util/is-record.js';
+import { isRecord, recordOf, recordsOf } from '../../shared/util/is-record.js';
 import { type ForeignPolicy, isConvertedGroup, readForeignPolicy } from '../apis/foreign-policy.js';
 import type { KindDescription } from '../apis/kinds.js';
 import type { KubernetesObject } from '../apis/meta.js';
@@ -62,6 +62,11 @@ export function readDocument(
   namespace?: string,
 ): DocumentReading {
   const builder = new ReadingBuilder(keeps, namespace);
+  const encryption = ENCRYPTIONS.find(({ header }) => text.startsWith(header));
+  if (encryption) {
+    builder.encrypted(encryption.program);
+    return builder.finished();
+  }
   const mayRestrict = (): boolean => isUnmarkedUtf16(text) || textMayRestrict(text);
   for (const document of parseDocuments(text)) {
     if (document.errors.length === 0) readDocumentValue(text, document, builder);
@@ -71,6 +76,11 @@ export function readDocument(
   if (builder.unclear && mayRestrict()) builder.markRestricting((problem) => !problem.object);
   return builder.finished();
 }
+
+const ENCRYPTIONS = [
+  { program: 'git-crypt', header: '\0GITCRYPT' },
+  { program: 'Ansible Vault', header: '$ANSIBLE_VAULT;' },
+] as const;
 
 /** Shared by nearly all documents, of which there are as many as objects. */
 const NONE_FAULTY: ReadonlySet<string> = new Set();
@@ -105,6 +115,41 @@ class ReadingBuilder {
       if (isMeant(problem)) this.problems[index] = { ...problem, mayRestrict: true };
   }
 
+  /** The file may be a policy that was not decrypted. */
+  encrypted(program: string): void {
+    this.unclear = true;
+    const message = `is encrypted with ${program}`;
+    const fix = 'Decrypt the file, or move it out of the directory.';
+    this.problems.push({
+      severity: 'error',
+      line: 1,
+      path: '',
+      message,
+      fix,
+      mayRestrict: true,
+      mayBeOfOtherProgram: true,
+    });
+  }
+
+  /** A stray `-` turns a manifest into a list, and lost colons turn it into text. */
+  notMapping(text: string, { value, lineOf }: ParsedDocument): void {
+    const isList = Array.isArray(value);
+    const isManifest = isList
+      ? recordsOf(value).some(isOfRelevantKind)
+      : /\bapiVersion\b/.test(text) || textMayRestrict(text);
+    const at = { line: lineOf(''), path: '' };
+    if (isList && !isManifest) {
+      this.foreign.push({ kind: NO_OBJECT, line: at.line });
+      this.problems.push({ ...at, severity: 'note', message: skippedText(NOT_A_MAPPING) });
+      return;
+    }
+    this.unclear = true;
+    const problem = isManifest
+      ? { message: NOT_AN_OBJECT }
+      : { message: NOT_A_MAPPING, mayBeOfOtherProgram: true as const };
+    this.problems.push({ ...at, severity: 'error', ...problem });
+  }
+
   /** A document that does not parse and names no kind. It may belong to another program, so it is only a warning. */
   unknown(text: string, [first]: ParsedDocument['errors']): void {
     this.foreign.push({ kind: NO_OBJECT, line: 1 });
@@ -131,6 +176,19 @@ class ReadingBuilder {
   }
 }
 
+const NOT_AN_OBJECT = 'must be an object with apiVersion, kind and metadata';
+const NOT_A_MAPPING = 'is not a mapping with apiVersion, kind and metadata';
+
+export function skippedText(cause: string): string {
+  return `is skipped, because it ${cause}`;
+}
+
+/** Whether the gateway would serve an object, or fail closed because of it. */
+function isOfRelevantKind(raw: RawObject): boolean {
+  if (typeof raw['apiVersion'] !== 'string') return false;
+  return !('foreign' in identify(raw)) || readForeignPolicy(raw)?.restriction !== undefined;
+}
+
 /** Templates and JSON with comments are common in repositories, and are not meant to parse as YAML. */
 function isOtherFormat(text: string): boolean {
   const start = text.replace(/^---/, '').trimStart();
@@ -140,8 +198,14 @@ function isOtherFormat(text: string): boolean {
 /** The character that decoding substitutes for invalid bytes. */
 const LOST = '\uFFFD';
 
-function readDocumentValue(text: string, { value, lineOf }: ParsedDocument, builder: ReadingBuilder): void {
-  if (text.includes(LOST) && JSON.stringify(value).includes(LOST) && unrelatedKindOf(text) === undefined) {
+function readDocumentValue(text: string, document: ParsedDocument, builder: ReadingBuilder): void {
+  const { value, lineOf } = document;
+  if (!isRecord(value)) builder.notMapping(text, document);
+  else if (
+    text.includes(LOST) &&
+    JSON.stringify(value).includes(LOST) &&
+    unrelatedKindOf(text) === undefined
+  ) {
     const before = text.slice(0, text.search(/^[^#\n\r\u2028\u2029]*\uFFFD/m));
     builder.unclear = true;
     builder.problems.push({
@@ -150,8 +214,7 @@ function readDocumentValue(text: string, { value, lineOf }: ParsedDocument, buil
       path: '',
       message: 'has characters that are not UTF-8: save the file as UTF-8',
     });
-  } else if (Array.isArray(value)) builder.foreign.push({ kind: NO_OBJECT, line: lineOf('') });
-  else readValue(value, '', lineOf, builder);
+  } else readValue(value, '', lineOf, builder);
 }
 
 /** `prefix` is the path of the value in its document, which is not empty for elements of a List. */
@@ -164,8 +227,7 @@ function readValue(
   const lineOf = (path: string): number => lineInDocument(join(prefix, path));
   if (!isRecord(value)) {
     builder.unclear = true;
-    const message = 'must be an object with apiVersion, kind and metadata';
-    builder.problems.push({ severity: 'error', line: lineOf(''), path: prefix, message });
+    builder.problems.push({ severity: 'error', line: lineOf(''), path: prefix, message: NOT_AN_OBJECT });
     return;
   }
   const items = itemsOf(value);

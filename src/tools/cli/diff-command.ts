@@ -20,6 +20,7 @@ import { EXIT } from './exit-codes.js';
 import { guessedTargets } from './guessed-namespaces.js';
 import { addMissingCertificates, addMissingResources } from './missing-resources.js';
 import { reportProgress } from './progress/progress.js';
+import type { Translated } from './translate-command.js';
 import { namespacesWithUnknownGrants, unknownGrantsText } from './unknown-grants.js';
 import { unservedChanges } from './unserved-changes.js';
 import type { Report } from './validate-command.js';
@@ -47,7 +48,7 @@ export interface DiffOptions {
 }
 
 /** `trickster-gateway diff OLD NEW`. */
-export function diffCommand(oldPath: string, newPath: string, options: DiffOptions): Report {
+export function diffCommand(oldPath: string, newPath: string, options: DiffOptions): Translated {
   const { common = [], standardInput } = options;
   if ([oldPath, newPath, ...common].filter((path) => path === STANDARD_INPUT).length > 1) {
     throw usageError('Only one input can be standard input (-)');
@@ -60,17 +61,26 @@ export function diffCommand(oldPath: string, newPath: string, options: DiffOptio
   const before = overlay(shared.cluster, old.cluster);
   const after = overlay(shared.cluster, changed.cluster);
   const settings = loadOptions(options.config).options;
+  const problems = skippedDocuments([shared, old, changed]);
   // A directory for `run --source` has all that its gateway knows.
-  if (options.standalone === true) return diffClusters([before, after], settings, options);
+  if (options.standalone === true) return { ...diffClusters([before, after], settings, options), problems };
   const notes = [
     ...guessedTargetNotes([shared, old], before),
     ...guessedTargetNotes([shared, changed], after),
   ];
-  return diffClusters(assumingCertificates([before, after], settings, options), settings, {
+  const report = diffClusters(assumingCertificates([before, after], settings, options), settings, {
     ...options,
     lacksSettings: options.config === undefined,
     notes: () => notes,
   });
+  return { ...report, problems };
+}
+
+/** The notes for standard error. */
+export function skippedDocuments(inputs: readonly FilesState[]): readonly string[] {
+  return inputs.flatMap(({ problems }) =>
+    problems.filter(({ severity }) => severity === 'note').map(formatProblem),
+  );
 }
 
 export function guessedTargetNotes(

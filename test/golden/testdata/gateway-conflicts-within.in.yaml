@@ -26,7 +26,7 @@ spec:
     # HTTPS and TLS share a port, but not a hostname.
     - {name: l, port: 8443, protocol: HTTPS, hostname: l.test, tls: {certificateRefs: [{name: cert}]}}
     - {name: m, port: 8443, protocol: TLS, hostname: m.test, tls: {mode: Passthrough}}
-    - {name: n, port: 8443, protocol: TLS, hostname: n.test, tls: {mode: Passthrough}}
+    - {name: "n", port: 8443, protocol: TLS, hostname: n.test, tls: {mode: Passthrough}}
     - {name: o, port: 8443, protocol: HTTPS, hostname: n.test, tls: {certificateRefs: [{name: cert}]}}
 ---
 kind: Gateway

@@ -1,6 +1,12 @@
 import { overlay } from '../../diff/apply-objects.js';
-import { diffClusters, type DiffOptions, guessedTargetNotes, readApplied } from '../diff-command.js';
-import type { Report } from '../validate-command.js';
+import {
+  diffClusters,
+  type DiffOptions,
+  guessedTargetNotes,
+  readApplied,
+  skippedDocuments,
+} from '../diff-command.js';
+import type { Translated } from '../translate-command.js';
 import type { Kubectl } from './kubectl.js';
 import { readInstallation, readLiveCluster } from './live-cluster.js';
 import type { PodFlags } from './pod-forwards.js';
@@ -10,7 +16,7 @@ export async function diffLive(
   kubectl: Pick<Kubectl, 'json'>,
   paths: readonly string[],
   flags: DiffOptions & PodFlags,
-): Promise<Report> {
+): Promise<Translated> {
   const applied = readApplied(paths, flags.standardInput);
   const { cluster, forbidden } = await readLiveCluster(kubectl);
   const { options: settings } = await readInstallation(kubectl, cluster, flags);
@@ -19,8 +25,9 @@ export async function diffLive(
     reason: 'you may not list this kind in all namespaces, so the comparison lacks its objects',
   }));
   const after = overlay(cluster, applied.cluster);
-  return diffClusters([cluster, after], settings, {
+  const report = diffClusters([cluster, after], settings, {
     ...flags,
     notes: () => [...notes, ...guessedTargetNotes([applied], after)],
   });
+  return { ...report, problems: skippedDocuments([applied]) };
 }

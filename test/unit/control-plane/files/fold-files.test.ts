@@ -61,14 +61,14 @@ describe('foldFiles', () => {
   it('increments the generation only if the spec changes, and keeps the uid and creation time', () => {
     const changed = fold(first, { 'a.yaml': route('a', 81) });
     const labelled = fold(changed, {
-      'a.yaml': route('a', 81).replace('{name: a}', '{name: a, labels: {x: y}}'),
+      'a.yaml': route('a', 81).replace('{name: a}', '{name: a, labels: {x: z}}'),
     });
     const before = httpRoute(first, 'a')?.metadata;
     expect(httpRoute(changed, 'a')?.metadata).to.deep.equal({ ...before, generation: 2 });
     expect(httpRoute(labelled, 'a')?.metadata).to.deep.equal({
       ...before,
       generation: 2,
-      labels: { x: 'y' },
+      labels: { x: 'z' },
     });
   });
 

@@ -297,7 +297,7 @@ describe('readFiles', () => {
       {
         name: 'a text at the top',
         text: 'hello\n',
-        want: ['a.yaml:1: must be an object with apiVersion, kind and metadata'],
+        want: ['a.yaml:1: note: is skipped, because it is not a mapping with apiVersion, kind and metadata'],
       },
       {
         name: 'no kind',
@@ -338,7 +338,7 @@ describe('readFiles', () => {
       {
         name: 'other APIs are no fault',
         text: 'a: b\nmetadata: {labels: {}}\n---\n- hosts: all\n---\n// a comment\n{"a": 1}\n---\napiVersion: v1\nkind: Secret\nmetadata: {name: s}\nsops: {mac: a}\n---\napiVersion: apps/v1\nkind: Deployment\nmetadata: {name: d}\n---\napiVersion: networking.istio.io/v1\nkind: Gateway\nmetadata: {name: i}\n',
-        want: [],
+        want: ['a.yaml:4: note: is skipped, because it is not a mapping with apiVersion, kind and metadata'],
       },
       {
         name: 'a duplicate that says something else, in the order of files',

@@ -18,8 +18,8 @@ import {
 import { OperatorError } from '../../../../shared/util/errors.js';
 import { overlay } from '../../../diff/apply-objects.js';
 import type { Inconclusive } from '../../../diff/finding.js';
-import { diffClusters, type DiffOptions, readApplied } from '../../diff-command.js';
-import type { Report } from '../../validate-command.js';
+import { diffClusters, type DiffOptions, readApplied, skippedDocuments } from '../../diff-command.js';
+import type { Translated } from '../../translate-command.js';
 import type { Kubectl } from '../kubectl.js';
 import { readLiveCluster } from '../live-cluster.js';
 import type { OpenQuery, TricksterQueries } from '../trickster-queries.js';
@@ -41,11 +41,12 @@ export async function diffNamespace(
   { kubectl, queries }: Access,
   paths: readonly string[],
   flags: DiffOptions & { readonly namespace: string },
-): Promise<Report> {
+): Promise<Translated> {
   const { namespace } = flags;
-  const { cluster: files } = readApplied(paths, flags.standardInput, (text, keeps) =>
+  const input = readApplied(paths, flags.standardInput, (text, keeps) =>
     readDocument(text, keeps, namespace),
   );
+  const files = input.cluster;
   const applied = objectsIn(namespace, files);
   const { cluster: live, forbidden } = await readLiveCluster(kubectl, namespace);
   const sides = [live, overlay(live, applied)] as const;
@@ -69,11 +70,12 @@ export async function diffNamespace(
   ];
   const asRead = (side: ClusterSnapshot): ClusterSnapshot =>
     overlay(outside, facts.readsSecrets ? side : { ...side, Secret: new Map() });
-  return diffClusters([asRead(sides[0]), asRead(sides[1])], options, {
+  const report = diffClusters([asRead(sides[0]), asRead(sides[1])], options, {
     ...flags,
     assumptions,
     notes: (translations) => [...notes, ...uncompared({ namespace, facts, applied, sides }, translations)],
   });
+  return { ...report, problems: skippedDocuments([input]) };
 }
 
 const DIFFERENT_RESPONSES: Inconclusive = {
