@@ -10,7 +10,7 @@ import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import { locate } from '../../control-plane/files/tracked-object.js';
 import type { Reference } from '../../shared/causes/problem-message.js';
 import { dependsOnUnknownGrants, unknownGrantsText } from './unknown-grants.js';
-import { dependsOnUnknownLabels, unknownLabelsText } from './unknown-labels.js';
+import { dependsOnUnknownLabels, namespacesWithUnknownLabels, unknownLabelsText } from './unknown-labels.js';
 
 /** A cluster assigns addresses, and a foreign policy is reported at its own line. */
 const OMITTED: ReadonlySet<ProblemId> = new Set([
@@ -22,6 +22,9 @@ const OMITTED: ReadonlySet<ProblemId> = new Set([
 
 /** The first has been counted at its line already, and the others open no access. */
 const NOTES: ReadonlySet<ProblemId> = new Set(['InvalidManifest', 'TuningIgnored', 'UserIgnored']);
+
+/** What the routes of a refused ListenerSet, and the policies of a refused route, report. */
+const UNATTACHED: ReadonlySet<string> = new Set(['NotClaimed', 'NoMatchingParent']);
 
 export function statusProblems(
   problems: readonly ObjectProblem[],
@@ -48,6 +51,8 @@ function doubtOf(problem: ObjectProblem, { cluster }: FilesState): string | unde
   const { id, object } = problem;
   if (dependsOnUnknownGrants(problem, cluster))
     return `needs a grant; ${unknownGrantsText(object.namespace)}`;
+  if (UNATTACHED.has(id) && namespacesWithUnknownLabels(cluster).includes(object.namespace))
+    return `may have no effect; ${unknownLabelsText(object.namespace)}`;
   return isNotAllowed(id) && dependsOnUnknownLabels(object, cluster)
     ? `its parent selects namespaces by label; ${unknownLabelsText(object.namespace)}`
     : undefined;

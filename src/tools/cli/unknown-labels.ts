@@ -4,6 +4,7 @@ import { ROUTE_KINDS } from '../../control-plane/apis/gap-scope.js';
 import { parentRefsOf } from '../../control-plane/apis/gateway/default-gateways.js';
 import type { LabelSelector } from '../../control-plane/apis/label-selector.js';
 import { isInvented } from '../../control-plane/files/derive.js';
+import { DEFAULT_NAMESPACE } from '../../control-plane/files/read-object.js';
 
 /** Kubernetes sets this label on every Namespace. */
 const NAME_LABEL = 'kubernetes.io/metadata.name';
@@ -18,7 +19,7 @@ export function dependsOnUnknownLabels(
   if (kind === 'ListenerSet') {
     const ref = cluster.ListenerSet.get(key)?.spec.parentRef;
     const gateway = ref && cluster.Gateway.get(`${ref.namespace ?? namespace}/${ref.name}`);
-    return readsLabels(gateway?.spec.allowedListeners?.namespaces);
+    return readsLabels(namespace, gateway?.spec.allowedListeners?.namespaces);
   }
   const routeKind = ROUTE_KINDS.find((one) => one === kind);
   const route = routeKind && cluster[routeKind].get(key);
@@ -27,14 +28,20 @@ export function dependsOnUnknownLabels(
     return parents
       .get(`${ref.namespace ?? namespace}/${ref.name}`)
       ?.spec.listeners.filter((listener) => listener.name === (ref.sectionName ?? listener.name))
-      .some(({ allowedRoutes }) => readsLabels(allowedRoutes.namespaces));
+      .some(({ allowedRoutes }) => readsLabels(namespace, allowedRoutes.namespaces));
   });
 }
 
-function readsLabels(allowed: { readonly from?: string; readonly selector?: LabelSelector } = {}): boolean {
+/** Objects may be in `default` only because they state no namespace, so even its name is unknown. */
+function readsLabels(
+  namespace: string,
+  allowed: { readonly from?: string; readonly selector?: LabelSelector } = {},
+): boolean {
   const { matchLabels = {}, matchExpressions = [] } = allowed.selector ?? {};
   const keys = [...Object.keys(matchLabels), ...matchExpressions.map(({ key }) => key)];
-  return allowed.from === 'Selector' && keys.some((key) => key !== NAME_LABEL);
+  return (
+    allowed.from === 'Selector' && keys.some((key) => key !== NAME_LABEL || namespace === DEFAULT_NAMESPACE)
+  );
 }
 
 /** The namespaces that have such an object. */
@@ -47,5 +54,6 @@ export function namespacesWithUnknownLabels(cluster: ClusterSnapshot): readonly 
 }
 
 export function unknownLabelsText(namespace: string): string {
-  return `Namespace ${namespace} is not in these files, so its labels are unknown`;
+  const role = namespace === DEFAULT_NAMESPACE ? ', which holds the objects without a namespace,' : '';
+  return `Namespace ${namespace}${role} is not in these files, so its labels are unknown`;
 }

@@ -16,7 +16,7 @@ import { partsOf } from '../../control-plane/planning/planned-problems.js';
 import type { PlannedStatus } from '../../control-plane/planning/status-plan.js';
 import { routeId } from '../../operations/diagnostics/object-ids.js';
 import { POLICY_KINDS } from '../../operations/diagnostics/policy-index.js';
-import { describeObjectKey, parseObjectKey } from '../../shared/formats/object-keys.js';
+import { describeObjectKey, isInNamespace, parseObjectKey } from '../../shared/formats/object-keys.js';
 import { isRecord, recordOf, recordsOf } from '../../shared/util/is-record.js';
 import type { Version } from '../diff/diff-translations.js';
 import type { Inconclusive } from '../diff/finding.js';
@@ -40,9 +40,15 @@ export function unservedChanges(
     const [before, after] = sides.map((side) => contentOf(side.objects.get(id)));
     return !isDeepStrictEqual(before, after);
   };
-  // A missing object may be one that states no namespace.
-  const asRead = (id: string): string =>
-    sides.some((side) => side.objects.has(id)) ? id : id.replace(/\/[^/]*\//, `/${DEFAULT_NAMESPACE}/`);
+  const known = new Set(sides.flatMap((side) => [...side.objects.keys()]));
+  const namesakes = Map.groupBy(known, withoutNamespace);
+  // An object that states no namespace is read into `default`, so a reference to or from it may miss.
+  const meantBy = (id: string): readonly string[] =>
+    known.has(id)
+      ? [id]
+      : (namesakes.get(withoutNamespace(id)) ?? []).filter((other) =>
+          [id, other].some((one) => isInNamespace(one, DEFAULT_NAMESPACE)),
+        );
   const isCompared = (id: string): boolean => sides.some((side) => side.isServed(id) || side.isForeign(id));
   const carriesRequests = (id: string): boolean => sides.some((side) => !side.isIdle(id));
   // A generated Gateway has none of the real one's address, certificates and policies.
@@ -65,7 +71,7 @@ export function unservedChanges(
   };
   const ids = versions.flatMap(({ cluster }) => idsOf(cluster, SERVED_KINDS));
   return [...new Set(ids)].flatMap((id) => {
-    const changed = [id, ...sides.flatMap((side) => side.referencesOf(id)).map(asRead)].find(isChanged);
+    const changed = [id, ...sides.flatMap((side) => side.referencesOf(id)).flatMap(meantBy)].find(isChanged);
     const doubt = changed === undefined ? undefined : doubtOf(id);
     if (changed === undefined || doubt === undefined) return [];
     const what = changed === id ? 'it' : `the change of ${describeObjectKey(changed)}`;
@@ -186,6 +192,11 @@ function isPolicy(id: string): boolean {
 
 function isBackend(id: string): boolean {
   return /^(?:Service|XBackend)\//.test(id);
+}
+
+function withoutNamespace(id: string): string {
+  const { kind, name } = parseObjectKey(id);
+  return `${kind}/${name}`;
 }
 
 function keyIn(id: string): string {

@@ -84,7 +84,7 @@ describeNeeding('kubectl', hasKubectl)(
 
     it('fails for that change too if the Namespace is in neither repository', () => {
       const { status, output } = check([], []);
-      expect(output).to.contain('INCONCLUSIVE');
+      expect(output, output).to.contain('INCONCLUSIVE');
       expect(status).to.equal(1);
     });
   },

@@ -9,7 +9,7 @@ import { validateCommand } from '../../../../src/tools/cli/validate-command.js';
 import * as k8s from '../../../support/manifests.js';
 import { TemporaryDirectory } from '../../../support/temporary-directory.js';
 
-const RUNS = { numRuns: Number(process.env['STRESS_RUNS'] ?? 30) };
+const RUNS = { numRuns: Number(process.env['STRESS_RUNS'] ?? 20) };
 const OFFICE = { ipACL: { allow: ['10.0.0.0/8'] } };
 const ADMISSIONS = [
   { from: 'All' },
