@@ -22,6 +22,7 @@ import {
 } from '../graph/nodes/route.js';
 import type { WithIgnoredFields } from '../graph/nodes/unsupported-fields.js';
 import { isCertified } from '../graph/references/certified-hosts.js';
+import { coversHostname } from '../graph/references/hostname.js';
 import { type WarningReason, type PlannedEvent, warning, warningOf } from './events.js';
 
 /** Everything a pass could not do with an object is a Warning on it. Those of routes are for {@link routeEvents}. */
@@ -187,16 +188,28 @@ function certificateConcerns(node: ListenerNode): readonly Message[] {
 
 /** About hostnames of a route for which its listener has no certificate, unless they are the listener's own. */
 function uncertifiedHostEvents({ route, parents }: ResolvedRoute): readonly PlannedEvent[] {
-  return parents.flatMap(({ attached }) =>
-    attached.flatMap(({ listener, hostnames }) => {
-      const uncovered = hostnames.filter(
-        (hostname) => hostname !== listener.hostname && !isCovered(listener, hostname),
-      );
-      if (uncovered.length === 0) return [];
-      const message = `No certificate of ${describeListener(listener)} covers ${uncovered.join(', ')}, so clients will reject the connection`;
-      return [{ ...warning(route.ref, 'TLSSecret', message), listener: listener.name }];
-    }),
-  );
+  const attachments = parents.flatMap(({ attached }) => attached);
+  // The most specific listener of a port gets the handshake.
+  const hasCloserListener = ({ gateway, port, hostname: own }: ListenerNode, hostname: string): boolean =>
+    attachments.some(
+      ({ listener: other }) =>
+        other.gateway === gateway &&
+        other.port === port &&
+        other.hostname !== own &&
+        coversHostname(own, other.hostname) &&
+        coversHostname(other.hostname, hostname),
+    );
+  return attachments.flatMap(({ listener, hostnames }) => {
+    const uncovered = hostnames.filter(
+      (hostname) =>
+        hostname !== listener.hostname &&
+        !isCovered(listener, hostname) &&
+        !hasCloserListener(listener, hostname),
+    );
+    if (uncovered.length === 0) return [];
+    const message = `No certificate of ${describeListener(listener)} covers ${uncovered.join(', ')}, so clients will reject the connection`;
+    return [{ ...warning(route.ref, 'TLSSecret', message), listener: listener.name }];
+  });
 }
 
 /** Also true when there is nothing to cover, or no certificate at all, which is reported as such. */
