@@ -160,7 +160,7 @@ export async function openManagementPort(
       '/trickster/waf': firewall.handler,
       '/trickster/waf-observations': observations.handler,
       '/trickster/detections': () => compactJson(denials.all()),
-      ...adviceHandlers(advisor),
+      ...adviceHandlers(advisor, () => state.outcome()?.configuration.routes ?? []),
     },
     actions: { '/trickster/purge': purgeAction(state.purger, container.get(TOKENS.Logger)) },
     signedActions: relayActions(container, { ...state, name, port: options.port }),

@@ -9,6 +9,11 @@ import type {
   CertificatePair,
   Libraries,
 } from '../../control-plane/graph/libraries.js';
+import {
+  type ChainValidity,
+  chainValidity,
+  validityProblem,
+} from '../../shared/formats/tls/chain-validity.js';
 import { messageOf } from '../../shared/util/errors.js';
 import { formatIp, type IpRange, parseIp, parseIpRange } from '../../shared/formats/network/ip-range.js';
 import {
@@ -88,17 +93,24 @@ function checkCertificate(chain: string, privateKey: string, now: number): Certi
     const ordered = at === 0 ? chain : [blocks[at], ...blocks.toSpliced(at, 1), ''].join('\n');
     // The TLS library has the final say on whether the pair is usable.
     createSecureContext({ cert: ordered, key: privateKey });
-    const expired = leaf.validToDate.getTime() < now;
     return {
       ok: true,
       names: dnsNames(leaf),
       ...(at > 0 && { chain: ordered }),
       identity: `serial ${leaf.serialNumber}, valid until ${leaf.validToDate.toISOString()}`,
-      ...(expired && { warning: `expired at ${leaf.validToDate.toISOString()}` }),
+      ...expiryWarning(chainValidity(leaf, certificates.toSpliced(at, 1)), now),
     };
   } catch (error) {
     return { ok: false, problem: `contains an invalid certificate: ${messageOf(error)}` };
   }
+}
+
+/** The result of a check is memoised, so it reports only expiry, which is permanent. */
+function expiryWarning(validity: ChainValidity, now: number): { readonly warning?: string } {
+  const problem = validityProblem(validity, now);
+  if (problem?.state !== 'expired') return {};
+  const { issuer, text } = problem;
+  return { warning: issuer === undefined ? text : `the CA certificate ${issuer} in the chain ${text}` };
 }
 
 function dnsNames(leaf: X509Certificate): string[] {

@@ -1,8 +1,7 @@
-import { X509Certificate } from 'node:crypto';
-
 import type { Registry } from 'prom-client';
 
 import { isReported, type SourceGap } from '../apis/source-gaps.js';
+import { validityOf } from '../../shared/formats/tls/chain-validity.js';
 import type { Certificate } from '../../shared/ir/tls.js';
 import { isBad } from '../planning/condition-state.js';
 import type { PlannedStatus } from '../planning/status-plan.js';
@@ -64,21 +63,8 @@ function statesOf({ object, status }: PlannedStatus): readonly string[] {
   return [`${object.kind} ${stateOf(own)}`, ...listeners.map((one) => `Listener ${stateOf([one])}`)];
 }
 
-/** Expiry times in seconds since 1970. Each certificate is parsed once. */
-const expirations = new WeakMap<Certificate, number>();
-
 function expirationOf(certificate: Certificate): readonly Series[] {
-  const seconds = expirations.get(certificate) ?? parseExpiration(certificate.chain);
-  if (seconds === undefined) return [];
-  expirations.set(certificate, seconds);
-  return [{ labels: { certificate: certificate.key.replace(/^Secret\//, '') }, value: seconds }];
-}
-
-/** Undefined for a certificate that TLS cannot use either, which its listener's status reports. */
-function parseExpiration(chain: string): number | undefined {
-  try {
-    return new X509Certificate(chain).validToDate.getTime() / 1000;
-  } catch {
-    return undefined;
-  }
+  const validity = validityOf(certificate);
+  const labels = { certificate: certificate.key.replace(/^Secret\//, '') };
+  return validity ? [{ labels, value: validity.until.atMs / 1000 }] : [];
 }

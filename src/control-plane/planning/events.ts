@@ -63,7 +63,7 @@ export const EVENT_REASONS = {
   StatusNotWritten:
     "The API server refuses the object's status. The message has the reason, and the write is retried.",
   TargetNotFound: "A policy's target, a route's parent or a Gateway's class does not exist.",
-  TLSSecret: 'A served certificate has expired or does not cover the hostname.',
+  TLSSecret: 'A served certificate does not cover the hostname, or it or an issuer in its chain has expired.',
   UnsupportedAnnotation:
     'An Ingress annotation is not supported. If it restricts access, the affected paths fail closed.',
   UnsupportedField: 'A field from a newer API version is not supported and is ignored.',

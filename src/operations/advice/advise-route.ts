@@ -11,7 +11,7 @@ import {
   type Savings,
   SEE_CACHE_COMMAND,
 } from '../management/api/advice.js';
-import { percentText } from '../management/api/format.js';
+import { countText, percentText } from '../management/api/format.js';
 import { canListHeaders, objectPolicy, seriesPolicy } from './policy-text.js';
 import { predict } from './predict.js';
 import type { RouteTraffic } from './sample-store.js';
@@ -108,7 +108,7 @@ export function* adviseRoute(
     return {
       ...base,
       verdict: 'too-little-traffic',
-      summary: `Too little traffic: ${atRandom.length} requests were sampled, and ${MIN_SAMPLES} are needed. Observe for longer, or only this route.`,
+      summary: `Too little traffic: the sample has ${countText(atRandom.length, 'request')}, and ${MIN_SAMPLES} are needed. Observe for longer, or only this route.`,
     };
   }
   if (!canListHeaders([...traffic.byUrl, ...atRandom])) {

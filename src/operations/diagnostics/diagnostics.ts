@@ -11,10 +11,9 @@ import type { StoringState } from '../../shared/ir/storing-state.js';
 import type { Upstream } from '../../shared/ir/upstream.js';
 import { compareText, defined } from '../../shared/util/collections/collections.js';
 import { perObject } from '../../shared/util/lazy.js';
-import { EXPIRY_WARNING_MS, type InventoryEntry } from '../management/api/certificates.js';
 import { bySeverity, type Problem } from '../management/api/overview.js';
 import type { Explanation, RelatedObjects, RouteDetail, RouteSummary } from '../management/api/routes.js';
-import { certificateInventory } from '../management/certificate-inventory.js';
+import { certificateProblem } from '../management/certificate-problem.js';
 import type { ExplainedRequest } from '../management/explained-request.js';
 import type { KnownFailure } from './backend-failures.js';
 import { type EndpointState, EndpointStates } from './endpoint-states.js';
@@ -72,7 +71,6 @@ export class Diagnostics {
     ({ configuration, cluster, statuses }: Served) =>
       new RouteIndex(configuration, new PolicyIndex(cluster, statuses)),
   );
-  readonly #inventories = new WeakMap<ProxyConfiguration['certificates'], readonly InventoryEntry[]>();
 
   constructor(sources: DiagnosticSources) {
     this.#sources = sources;
@@ -94,7 +92,7 @@ export class Diagnostics {
       ...general,
       ...this.#backendProblems(served),
       ...this.#failoverProblems(served),
-      ...this.#expiring(served.configuration).flatMap((entry) => expiryProblems(entry, now())),
+      ...served.configuration.certificates.flatMap((one) => certificateProblem(one, now()) ?? []),
       ...ofObjects,
       ...literalPatterns(served.configuration),
       ...this.#refusalProblems(served, ofObjects),
@@ -169,7 +167,14 @@ export class Diagnostics {
     const index = this.#index(served);
     const states = this.#endpointStates();
     const { controls, assumesEndpoints = false } = this.#sources;
-    const { lacksListener, ...explained } = explainRequest(served.configuration, request, {
+    const all = this.problems();
+    const url = new URL(request.url);
+    url.hostname = hostnameOf(request.authority);
+    const refused = refusedListeners(url, served, all);
+    // A listener on the default port that is not served is the one that the URL means.
+    const asked = refused.sentences.length > 0 ? { ...request, isPortOmitted: false } : request;
+    const { lacksListener, ...explained } = explainRequest(served.configuration, asked, {
+      nowMs: this.#sources.now(),
       controls,
       assumesEndpoints,
       storing: this.#sources.storing(),
@@ -178,15 +183,13 @@ export class Diagnostics {
         index.rule(route, rule, states, { method: request.method, virtualHost }),
     });
     if (!explained.answers && !lacksListener) return explained;
-    const all = this.problems();
-    const url = new URL(request.url);
-    url.hostname = hostnameOf(request.authority);
-    const refused = refusedListeners(url, served, all);
+    const ofHost = problemsOfHost(url.hostname, served, all);
     if (!explained.answers) {
-      const problems = [...refused.problems, ...problemsOfHost(url.hostname, served, all)];
+      const problems = [...refused.problems, ...ofHost];
       const problem = refused.sentences.join(' ') || explained.problem;
       return { request: explained.request, problem, ...(problems.length > 0 && { problems }) };
     }
+    const ofUnserved = this.#ofUnserved(served, ofHost);
     const answers = explained.answers.map((answer) => {
       const backends = answer.rule?.backends ?? [];
       const policies = [answer.rule, ...backends].flatMap((part) => part?.policies ?? []);
@@ -197,13 +200,20 @@ export class Diagnostics {
         !assumesEndpoints && backends.some(({ id, share }) => id === subject && share > 0);
       const ofRoute =
         answer.routeId === undefined
-          ? problemsOfHost(url.hostname, served, all)
-          : all.filter((problem) => isOfRoute(problem) || isOfBackend(problem));
-      const problems = [...refused.problems, ...ofRoute];
+          ? ofHost
+          : [...all.filter((problem) => isOfRoute(problem) || isOfBackend(problem)), ...ofUnserved];
+      const problems = [...refused.problems, ...(answer.problems ?? []), ...ofRoute];
       const summary = [answer.summary, ...refused.sentences].join(' ');
       return { ...answer, summary, ...(problems.length > 0 && { problems }) };
     });
     return { ...explained, answers };
+  }
+
+  /** Another route gets the requests of one that is not served, which is easily taken for the intended result. */
+  #ofUnserved(served: Served, problems: readonly Problem[]): readonly Problem[] {
+    if (problems.length === 0) return [];
+    const unserved = new Set(this.#ofObjects(served).summaries.map(({ id }) => id));
+    return problems.filter(({ subject }) => unserved.has(subject));
   }
 
   #backendProblems(served: Served): readonly Problem[] {
@@ -256,13 +266,6 @@ export class Diagnostics {
       .map(({ id, text }) => ({ severity: 'error', subject: id, cause: text, effect: 'closed', fix }));
   }
 
-  #expiring(configuration: ProxyConfiguration): readonly InventoryEntry[] {
-    const inventory =
-      this.#inventories.get(configuration.certificates) ?? certificateInventory(configuration);
-    this.#inventories.set(configuration.certificates, inventory);
-    return inventory;
-  }
-
   #endpointStates(): EndpointStates {
     const { failures, impaired, replaced, now } = this.#sources;
     return new EndpointStates({
@@ -274,7 +277,6 @@ export class Diagnostics {
   }
 }
 
-/** Problems that no object's status shows: failing backends and cache tiers, and certificates that expire. */
 const UNREACHABLE =
   'Check that the backend is running and listens on this port, and that no firewall or network rule blocks it.';
 const NOT_HTTP = 'Check the Service’s appProtocol, and whether the port expects TLS.';
@@ -341,19 +343,6 @@ function tierProblems({ cache, provider, problem, isLocked }: TierState): readon
   const check = provider === 'redis' ? 'Check the Redis address, password and network path.' : diskCheck;
   const fix = `${check} Until then, only memory is used.`;
   return [{ severity: 'error', subject: `Cache ${cache}, ${provider} tier`, cause: problem, fix }];
-}
-
-function expiryProblems({ secret, validTo, isAutomatic }: InventoryEntry, nowMs: number): readonly Problem[] {
-  const leftMs = Date.parse(validTo) - nowMs;
-  if (leftMs > EXPIRY_WARNING_MS || isAutomatic) return [];
-  return [
-    {
-      severity: leftMs > 0 ? 'warning' : 'error',
-      subject: `Secret/${secret}`,
-      cause: `The certificate ${leftMs > 0 ? 'expires' : 'expired'} at ${validTo}.`,
-      fix: 'Renew the certificate and update the Secret. The gateway reloads it without a restart.',
-    },
-  ];
 }
 
 /** The upstreams that routes name only with weight 0, such as a canary at rest. Unlike standbys, they need no endpoints. */

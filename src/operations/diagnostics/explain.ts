@@ -28,18 +28,21 @@ import type {
   OwnResponse,
   RuleView,
 } from '../management/api/routes.js';
+import { certificateProblem } from '../management/certificate-problem.js';
 import { type ExplainedRequest, portOf } from '../management/explained-request.js';
 import { clientVerdicts } from './explain-client.js';
 import { grantOfUnmatched, grantSentence } from './explain-grant.js';
 import { explainSharing } from './explain-sharing.js';
 import { matchSentences, responseSentences } from './explain-summary.js';
 import { routeId } from './object-ids.js';
+import { presentedCertificates } from './presented-certificates.js';
 import { listenerViews } from './route-index.js';
 
 interface ExplainSources {
   readonly grantsAt?: GrantsAt | undefined;
   readonly controls: DryRunControls;
   readonly assumesEndpoints: boolean;
+  readonly nowMs: number;
   readonly storing: readonly StoringState[];
   readonly describeRule: (route: HttpRoute, rule: HttpRule, virtualHost?: string) => RuleView;
 }
@@ -60,7 +63,10 @@ type Explained = Required<Pick<Explanation, 'request'>> & { readonly lacksListen
     { readonly problem: string; readonly answers?: never } | { readonly answers: readonly Answer[] }
   );
 
-/** There is one answer for each socket on the request's port. */
+/**
+ * There is one answer for each socket on the request's port. If the URL has no port and no listener is on the default
+ * port, another port of the scheme is used.
+ */
 export function explainRequest(
   configuration: ProxyConfiguration,
   request: ExplainedRequest,
@@ -70,30 +76,73 @@ export function explainRequest(
   const secure = url.protocol === 'https:';
   const port = portOf(url);
   const repeated = { method, scheme: secure ? 'https' : 'http', authority, path: target };
-  const listeners = configuration.listeners.filter((listener) => isEntryPoint(listener, port, secure));
-  if (listeners.length === 0) {
-    const problem = `No ${secure ? 'HTTPS' : 'HTTP'} listener is on port ${port}. Use the port of a listener in the URL.`;
-    return { request: repeated, problem, lacksListener: true };
-  }
+  const ofScheme = configuration.listeners.filter(({ protocol }) => protocol === (secure ? 'tls' : 'http'));
+  const lack = `No ${secure ? 'HTTPS' : 'HTTP'} listener is on port ${port}`;
+  const isListening = ofScheme.some((listener) => isOnPort(listener, port));
+  if (!isListening && !(request.isPortOmitted && ofScheme.length > 0))
+    return {
+      request: repeated,
+      problem: `${lack}. Use the port of a listener in the URL.`,
+      lacksListener: true,
+    };
   const engine = new DryRun(configuration, sources.controls, sources.assumesEndpoints);
-  const results = listeners.map((listener) =>
-    answerOn(engine, { ...sources, configuration, request, listener }),
-  );
+  const resultOn = (listener: Listener) => answerOn(engine, { ...sources, configuration, request, listener });
+  const used = isListening ? port : servingPort(configuration, ofScheme, resultOn);
+  const results = ofScheme.filter((listener) => isOnPort(listener, used)).map(resultOn);
   const fault = results.find((result) => typeof result === 'string');
+  const answers = results.filter((result) => typeof result !== 'string');
+  if (fault === undefined && isListening) return { request: repeated, answers };
   if (fault === undefined)
-    return { request: repeated, answers: results.filter((result) => typeof result !== 'string') };
+    return {
+      request: { ...repeated, assumedPort: used },
+      answers: answers.map((one) => ({
+        ...one,
+        summary: `${one.summary} ${lack}, so this is the result for port ${used}.`,
+      })),
+    };
   return {
     request: repeated,
     problem: `The gateway responds with ${statusOfCause(fault)}: ${CAUSES[fault].text}`,
   };
 }
 
+/** Prefers a matching route that names the host, then any matching route, and then the lowest port. */
+function servingPort(
+  { virtualHosts }: ProxyConfiguration,
+  listeners: readonly Listener[],
+  resultOn: (listener: Listener) => Answer | RequestFault,
+): number {
+  const rankOf = (result: Answer | RequestFault): number => {
+    if (typeof result === 'string' || result.routeId === undefined) return 0;
+    return virtualHosts.find(({ key }) => key === result.virtualHost)?.hostname === '' ? 1 : 2;
+  };
+  const ranked = listeners.map((one) => ({ port: one.publicPort ?? one.port, rank: rankOf(resultOn(one)) }));
+  const best = Math.max(...ranked.map(({ rank }) => rank));
+  return Math.min(...ranked.filter(({ rank }) => rank === best).map(({ port }) => port));
+}
+
 function answerOn(engine: DryRun, subject: Subject): Answer | RequestFault {
+  const { configuration, request, listener, nowMs } = subject;
+  if (listener.protocol !== 'tls') return httpAnswer(engine, subject, undefined);
+  const sni = serverNameOf(request.url);
+  const server = engine.serverOf(listener, sni);
+  const answer = handshakeAnswer(listener, server, sni) ?? httpAnswer(engine, subject, sni);
+  const presented = presentedCertificates(configuration, server, sni ?? '');
+  if (typeof answer === 'string' || presented.length === 0) return answer;
+  const problems = presented.flatMap((one) => certificateProblem(one, nowMs) ?? []);
+  const isInvalid = problems.some(({ severity }) => severity === 'error');
+  return {
+    ...answer,
+    ...(isInvalid && {
+      summary: `${answer.summary} The certificate is not valid, so clients will reject the connection.`,
+    }),
+    certificates: presented.map(({ key }) => key),
+    ...(problems.length > 0 && { problems }),
+  };
+}
+
+function httpAnswer(engine: DryRun, subject: Subject, sni: string | undefined): Answer | RequestFault {
   const { request, listener } = subject;
-  const secure = listener.protocol === 'tls';
-  const sni = secure ? serverNameOf(request.url) : undefined;
-  const withoutHttp = secure ? handshakeAnswer(listener, engine.serverOf(listener, sni), sni) : undefined;
-  if (withoutHttp) return withoutHttp;
   const runWith = (backend: number) => engine.run(listener, { ...request, sni }, backend);
   const first = runWith(0);
   if (typeof first === 'string') return first;
@@ -293,8 +342,8 @@ function titleOfControl({ accessControls }: ProxyConfiguration, key: string | un
 }
 
 /** Behind a Gateway's own Service, clients connect to another port than the pod's. */
-function isEntryPoint({ port, publicPort, protocol }: Listener, wanted: number, secure: boolean): boolean {
-  return (port === wanted || publicPort === wanted) && protocol === (secure ? 'tls' : 'http');
+function isOnPort({ port, publicPort }: Listener, wanted: number): boolean {
+  return port === wanted || publicPort === wanted;
 }
 
 /** What the rule that was found does. */

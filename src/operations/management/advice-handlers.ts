@@ -1,5 +1,7 @@
 import type { Writable } from 'node:stream';
 
+import type { HttpRoute } from '../../shared/ir/http.js';
+import type { List } from '../../shared/util/collections/list.js';
 import { parseDuration } from '../../shared/util/text/duration.js';
 import type { Advice, AdviceState } from './api/advice.js';
 import { compactJson, type Handler, type Reply } from './management-server.js';
@@ -22,11 +24,11 @@ const MAX_DURATION_MS = 24 * 60 * 60 * 1000;
 const HEARTBEAT_MS = 15_000;
 
 /** `/trickster/advise?for=…&route=…` observes traffic and then responds with advice. `/trickster/advice` has the kept advice. */
-export function adviceHandlers(source: AdviceSource): Record<string, Handler> {
+export function adviceHandlers(source: AdviceSource, routes: () => List<HttpRoute>): Record<string, Handler> {
   return {
     '/trickster/advice': () => compactJson(source.state),
     '/trickster/advise': ({ searchParams }) => {
-      const request = parseAdviceRequest(searchParams, source);
+      const request = parseAdviceRequest(searchParams, source, routes());
       if (typeof request === 'string') return { status: 400, body: `${request}\n` };
       if (source.state.observingUntilMs === undefined) return observe(source, request);
       return {
@@ -40,6 +42,7 @@ export function adviceHandlers(source: AdviceSource): Record<string, Handler> {
 export function parseAdviceRequest(
   parameters: URLSearchParams,
   source: Pick<AdviceSource, 'routePrefixes'>,
+  routes: List<HttpRoute>,
 ): AdviceRequest | string {
   const durationMs = parseDuration(parameters.get('for') ?? '10m') ?? 0;
   if (durationMs < 1000 || durationMs > MAX_DURATION_MS)
@@ -47,9 +50,10 @@ export function parseAdviceRequest(
   const route = parameters.get('route') ?? '';
   if (route === '') return { durationMs };
   const routePrefixes = source.routePrefixes(route);
-  return routePrefixes
+  if (!routePrefixes) return 'The route must be [KIND/]NAMESPACE/NAME, where KIND is HTTPRoute or Ingress.';
+  return routes.some(({ key }) => routePrefixes.some((prefix) => key.startsWith(prefix)))
     ? { durationMs, routePrefixes }
-    : 'The route must be [KIND/]NAMESPACE/NAME, where KIND is HTTPRoute or Ingress.';
+    : `The gateway serves no HTTP route or Ingress named ${route}. Check its name and its status.`;
 }
 
 function observe(source: AdviceSource, request: AdviceRequest): Reply {

@@ -1,10 +1,12 @@
 import { X509Certificate } from 'node:crypto';
 
 import { routeObjectOf } from '../../shared/formats/object-keys.js';
+import { validityOf } from '../../shared/formats/tls/chain-validity.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import { ACME_KEY_PREFIX, type Certificate } from '../../shared/ir/tls.js';
 import { timestamp } from '../../shared/util/text/format-text.js';
 import type { InventoryEntry } from './api/certificates.js';
+import { certificateProblem } from './certificate-problem.js';
 
 export interface TlsIngress {
   readonly metadata: { readonly namespace?: string; readonly name: string };
@@ -15,11 +17,12 @@ export interface TlsIngress {
 export function certificateInventory(
   configuration: ProxyConfiguration,
   ingresses: Iterable<TlsIngress> = [],
+  nowMs = Date.now(),
 ): readonly InventoryEntry[] {
   const users = usersOf(configuration);
   const bySecret = ingressesBySecret(configuration, [...ingresses]);
   return configuration.certificates
-    .flatMap((certificate) => describe(certificate, users.get(certificate.key) ?? new Set()))
+    .flatMap((certificate) => describe(certificate, users.get(certificate.key) ?? new Set(), nowMs))
     .map((entry) => {
       const ids = bySecret.get(entry.secret);
       return ids ? { ...entry, ingresses: [...ids].sort() } : entry;
@@ -47,9 +50,16 @@ function ingressesBySecret(
   return found;
 }
 
-function describe({ key, chain }: Certificate, users: ReadonlySet<string>): readonly InventoryEntry[] {
-  const leaf = parse(chain);
-  if (!leaf) return [];
+function describe(
+  certificate: Certificate,
+  users: ReadonlySet<string>,
+  nowMs: number,
+): readonly InventoryEntry[] {
+  const validity = validityOf(certificate);
+  if (!validity) return [];
+  const { key, chain } = certificate;
+  const leaf = new X509Certificate(chain);
+  const problem = certificateProblem(certificate, nowMs);
   return [
     {
       secret: key.replace(/^Secret\//, ''),
@@ -57,21 +67,13 @@ function describe({ key, chain }: Certificate, users: ReadonlySet<string>): read
       names: leaf.subjectAltName ?? '',
       issuer: leaf.issuer,
       serialNumber: leaf.serialNumber,
-      validFrom: timestamp(leaf.validFromDate.getTime()),
-      validTo: timestamp(leaf.validToDate.getTime()),
+      validFrom: timestamp(validity.from.atMs),
+      validTo: timestamp(validity.until.atMs),
+      ...(problem && { problem }),
       sha256: leaf.fingerprint256,
       usedBy: [...users].sort(),
     },
   ];
-}
-
-/** Undefined for what TLS cannot use either, which its listener says. */
-function parse(chain: string): X509Certificate | undefined {
-  try {
-    return new X509Certificate(chain);
-  } catch {
-    return undefined;
-  }
 }
 
 /** By key of the certificate. */

@@ -1,12 +1,14 @@
 /** Reads the request that a user wants explained, as curl would send it. */
 import { trimOws } from '../../shared/formats/http/white-space.js';
 import { canonicalAddress } from '../../shared/formats/network/canonical-address.js';
-import type { ExplainInput, Mistake } from './api/explain.js';
+import { type ExplainInput, isUrl, type Mistake } from './api/explain.js';
 
 export interface ExplainedRequest {
   readonly method: string;
   /** Where the client connects, with the scheme `http` or `https`. Its host is the TLS server name. */
   readonly url: URL;
+  /** `url` cannot tell an omitted port from the default one. */
+  readonly isPortOmitted: boolean;
   /** The `Host` header, by default the host of `url`. */
   readonly authority: string;
   /** The path and query as they were typed. `url` has them resolved, which hides what the gateway refuses. */
@@ -39,6 +41,7 @@ export function parseExplainedRequest(input: ExplainInput): ExplainedRequest | M
     };
   const address = parseUrl(input.url.trim());
   if ('mistake' in address) return address;
+  if (!isUrl(input.url.trim())) return { mistake: `${quoted(input.url)} is not a URL. ${EXAMPLE}` };
   const headers = parseHeaders(
     address.isWebSocket ? ['Upgrade: websocket', ...input.headers] : input.headers,
   );
@@ -47,14 +50,22 @@ export function parseExplainedRequest(input: ExplainInput): ExplainedRequest | M
   const client = input.client === undefined ? undefined : canonicalAddress(input.client);
   if (input.client !== undefined && client === undefined)
     return { mistake: `The client ${quoted(input.client)} is not an IP address.` };
-  const { url, target } = address;
+  const { url, isPortOmitted, target } = address;
   const authority = host?.[1] ?? url.host;
-  return { method, url, authority, target, headers: headers.filter((one) => one !== host), client };
+  return {
+    method,
+    url,
+    isPortOmitted,
+    authority,
+    target,
+    headers: headers.filter((one) => one !== host),
+    client,
+  };
 }
 
 function parseUrl(
   text: string,
-): (Pick<ExplainedRequest, 'url' | 'target'> & { isWebSocket: boolean }) | Mistake {
+): (Pick<ExplainedRequest, 'url' | 'isPortOmitted' | 'target'> & { isWebSocket: boolean }) | Mistake {
   if (text === '') return { mistake: `The URL is missing. ${EXAMPLE}` };
   const [, given = 'http', host = '', rest = ''] = URL_PARTS.exec(text) ?? [];
   const scheme = SCHEMES.get(given.toLowerCase());
@@ -68,7 +79,12 @@ function parseUrl(
   if (!url) return { mistake: `${quoted(text)} is not a URL: its host or port is invalid. ${EXAMPLE}` };
   const escaped = rest.toWellFormed().replace(/[^!-~]+/g, encodeURIComponent);
   const target = escaped.startsWith('/') ? escaped : `/${escaped}`;
-  return { url: new URL(url.origin + target), target, isWebSocket: /^ws/i.test(given) };
+  return {
+    url: new URL(url.origin + target),
+    isPortOmitted: !/:\d+$/.test(host),
+    target,
+    isWebSocket: /^ws/i.test(given),
+  };
 }
 
 function parseHeaders(lines: readonly string[]): ExplainedRequest['headers'] | Mistake {

@@ -157,9 +157,7 @@ export class NamespaceResponder implements QueryResponder {
 
   #advise(request: Request): NextResponse {
     const { namespace, view, url, signal } = request;
-    const parsed = parseAdviceRequest(url.searchParams, {
-      routePrefixes: (route) => view.routePrefixes(route),
-    });
+    const parsed = parseAdviceRequest(url.searchParams, view, view.routes());
     if (typeof parsed === 'string') return refusal(400, problemOf(parsed, request));
     if (parsed.durationMs > MAX_OBSERVATION_MS)
       return refusal(400, 'With -n, the time to observe is at most 30m.');

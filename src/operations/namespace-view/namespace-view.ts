@@ -11,9 +11,11 @@ import { notGranted } from '../../shared/causes/problem-message.js';
 import { parseObjectKey } from '../../shared/formats/object-keys.js';
 import type { AddressReport, SurveyRequest } from '../../shared/ir/cache-survey.js';
 import { originOf } from '../../shared/ir/denials.js';
+import type { HttpRoute } from '../../shared/ir/http.js';
 import type { TailEntry, TailFilter } from '../../shared/ir/tail.js';
 import type { WafFinding } from '../../shared/ir/waf-finding.js';
 import { defined } from '../../shared/util/collections/collections.js';
+import type { List } from '../../shared/util/collections/list.js';
 import { isRecord } from '../../shared/util/is-record.js';
 import type { DenialHistory } from '../diagnostics/denial-history.js';
 import type { Diagnostics, Served } from '../diagnostics/diagnostics.js';
@@ -110,7 +112,10 @@ export class NamespaceView {
           : `No route in namespace ${this.#namespace} matches the request.${this.#missingGrant(answers)}`,
         answers.flatMap((answer) => answer.problems ?? []),
       );
-    const actual = this.#all.diagnostics.explain(limited)?.answers ?? [];
+    // The routes of other namespaces must not select another port, because the answers are compared by their position.
+    const url = new URL(asked.url);
+    url.port = String(request?.assumedPort ?? url.port);
+    const actual = this.#all.diagnostics.explain({ ...limited, url })?.answers ?? [];
     return {
       ...defined({ request }),
       answers: answers.flatMap((answer, index) =>
@@ -154,6 +159,10 @@ export class NamespaceView {
   routePrefixes(route: string): readonly string[] | undefined {
     const prefixes = routeKeyPrefixes(route.includes('/') ? route : `${this.#namespace}/${route}`);
     return prefixes?.every((prefix) => this.#isOwn(prefix)) ? prefixes : undefined;
+  }
+
+  routes(): List<HttpRoute> {
+    return this.#own.configuration.routes;
   }
 
   tailFilter(filter: TailFilter): TailFilter {

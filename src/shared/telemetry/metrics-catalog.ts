@@ -296,7 +296,7 @@ export const METRICS = {
     'gauge',
     'tls_certificate_expiration_time_seconds',
     ['certificate'],
-    'Unix time at which a served certificate expires',
+    'Unix time at which a served certificate expires, or an issuer in its chain if that is earlier',
   ),
   acmeCertificateValid: metric(
     'gauge',

@@ -1,13 +1,12 @@
-import type { AddressReport, StoredAddress } from '../../shared/ir/cache-survey.js';
+import type { StoredAddress } from '../../shared/ir/cache-survey.js';
 import {
   type CacheReport,
   rangeQueriesOf,
   type SeriesReport,
   type TierReport,
 } from '../../operations/management/api/cache.js';
-import { addressLines } from '../../operations/management/api/cache-address.js';
+import { lookUpAddress } from '../../operations/management/api/cache-address.js';
 import { ageText, countText, labelOf, sizeText } from '../../operations/management/api/format.js';
-import type { Explanation } from '../../operations/management/api/routes.js';
 import { usageError } from '../../shared/util/errors.js';
 import { type ManagementAccess, queryManagement } from './query-management.js';
 import { printable, table } from './terminal-text.js';
@@ -24,17 +23,22 @@ export async function cacheCommand(url: string | undefined, options: CacheOption
   // `localhost:8080/a` is a URL too, with the scheme `localhost` and no host.
   if (url !== undefined && !URL.parse(url)?.host)
     throw usageError(`${url} is not an absolute URL such as https://shop.example.com/cart`);
-  const query = new URLSearchParams(
-    url === undefined ? { most, ...(host !== undefined && { host }) } : { url },
-  ).toString();
-  const report = await queryManagement<CacheReport | AddressReport>(
-    options,
-    `/trickster/cache?${query}`,
-    (json) => 'total' in json || 'stored' in json,
-  );
-  if (output === 'json') return `${JSON.stringify(report, undefined, 2)}\n`;
-  if ('total' in report) return describeSurvey(report, Date.now());
-  return describeAddress(report, await queryManagement(options, `/trickster/explain?${query}`), Date.now());
+  const query = <T extends object>(parameters: Record<string, string>): Promise<T> =>
+    queryManagement<T>(
+      options,
+      `/trickster/cache?${new URLSearchParams(parameters).toString()}`,
+      (json) => 'total' in json || 'stored' in json,
+    );
+  const survey = { most, ...(host !== undefined && { host }) };
+  if (output === 'json')
+    return `${JSON.stringify(await query(url === undefined ? survey : { url }), undefined, 2)}\n`;
+  if (url === undefined) return describeSurvey(await query(survey), Date.now());
+  const lines = await lookUpAddress(url, {
+    report: (address) => query({ url: address }),
+    explanation: (address) =>
+      queryManagement(options, `/trickster/explain?${new URLSearchParams({ url: address }).toString()}`),
+  });
+  return `${lines.map(printable).join('\n')}\n`;
 }
 
 export function describeSurvey(report: CacheReport, nowMs: number): string {
@@ -120,8 +124,4 @@ function tierRow(tier: TierReport): string[] {
     ...[evictions, hits, errors].map((count) => figure(count)),
     problem === undefined ? name : `${name}  DOWN: ${problem}`,
   ];
-}
-
-export function describeAddress(report: AddressReport, explanation: Explanation, nowMs: number): string {
-  return `${addressLines(report, explanation, nowMs).map(printable).join('\n')}\n`;
 }

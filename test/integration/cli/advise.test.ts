@@ -222,7 +222,7 @@ describeWithLoopbackRange('advise', function () {
   });
 
   it('refuses a bad duration or route', async () => {
-    for (const query of ['for=10', 'for=2d', 'route=nope'])
+    for (const query of ['for=10', 'for=2d', 'route=nope', 'route=shop/absent'])
       expect((await fetch(`${management(0)}/trickster/advise?${query}`)).status).to.equal(400);
   });
 });

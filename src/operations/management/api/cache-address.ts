@@ -2,11 +2,39 @@
 import { describeRefusal } from '../../../control-plane/status/storing-refusals.js';
 import { COOKIE_REASON, HEADER_REASON } from '../../../shared/ir/cache-reasons.js';
 import type { AddressReport, StoredVariant } from '../../../shared/ir/cache-survey.js';
-import { ageText, countText, labelOf, sizeText } from './format.js';
-import type { Explanation } from './routes.js';
+import { responseText } from './explain.js';
+import { ageText, countText, datedText, labelOf, sizeText } from './format.js';
+import type { ExplainedResponse, Explanation } from './routes.js';
 
 /** With `Vary: User-Agent` there is one for each browser. */
 const MAX_VARIANTS = 10;
+
+export interface AddressQueries {
+  readonly report: (url: string) => Promise<AddressReport>;
+  readonly explanation: (url: string) => Promise<Explanation>;
+}
+
+/**
+ * The cache key has the port only if the client's Host header has it, which a URL does not tell. If nothing is known for
+ * the URL as it is written, this also reports the other form.
+ */
+export async function lookUpAddress(url: string, queries: AddressQueries): Promise<readonly string[]> {
+  const report = await queries.report(url);
+  const explanation = await queries.explanation(url);
+  const other = new URL(url);
+  other.port = String(explanation.request?.assumedPort ?? '');
+  const isWorthAsking = !isKnown(report) && explanation.answers && other.port !== new URL(url).port;
+  const ofOther = isWorthAsking ? await queries.report(other.href) : undefined;
+  if (!ofOther || !isKnown(ofOther)) return addressLines(report, explanation, Date.now());
+  return [
+    `Clients request this URL with "Host: ${other.host}". The port is part of the cache key, so this is the result for ${other.href}`,
+    ...addressLines(ofOther, explanation, Date.now()),
+  ];
+}
+
+function isKnown({ stored, series, last }: AddressReport): boolean {
+  return stored.length > 0 || series !== undefined || last !== undefined;
+}
 
 /** Says what is cached for a URL, and why it was last missed. */
 export function addressLines(
@@ -71,11 +99,23 @@ function reasonsOf({ problem, answers = [] }: Explanation, wasRequested: boolean
       `Caching is off for ${routes.join(', ')}. Attach a TricksterCachePolicy with "handler: proxycache".`,
     ];
   }
-  if (wasRequested) return [];
+  const obstacles = [...new Set(answers.flatMap(obstaclesOf))];
+  if (wasRequested || obstacles.length > 0) return obstacles;
   const refusals = backends.flatMap(({ nothingStored }) => nothingStored ?? []);
   return refusals.length > 0
     ? refusals.map((refusal) => `No response of this backend has been cached: ${refusal}`)
-    : ['The URL has not been requested recently, or it was purged or evicted.'];
+    : ['The URL has not been requested recently, its backend did not respond, or it was purged or evicted.'];
+}
+
+/** The cache records a miss when a backend responds, so it knows nothing of the requests that fail before. */
+function obstaclesOf({ response, rule, problems = [] }: ExplainedResponse): readonly string[] {
+  const ofBackends = problems.filter(({ subject }) => rule?.backends.some(({ id }) => id === subject));
+  return [
+    ...(response ? [`The gateway responds to this request with ${responseText(response)}.`] : []),
+    ...ofBackends.map(
+      ({ subject, cause, atMs }) => `The backend ${labelOf(subject)} fails. ${datedText(cause, atMs)}`,
+    ),
+  ];
 }
 
 function describeVariant(variant: StoredVariant): string {

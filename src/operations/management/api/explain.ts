@@ -14,6 +14,11 @@ export interface Mistake {
   readonly mistake: string;
 }
 
+/** Without a scheme, the host must have a dot or a port, or be `localhost`. Other text is more likely a name or a typo. */
+export function isUrl(text: string): boolean {
+  return /^(?:[^/]*(?::\/\/|[.:][^/])|localhost(?![^/?#]))/i.test(text);
+}
+
 /** The management port reads request heads of 16 KiB, which also hold a token or a browser's headers. */
 const MAX_QUERY_BYTES = 12 * 1024;
 

@@ -129,6 +129,8 @@ export interface Explanation {
     readonly authority: string;
     /** With the query. */
     readonly path: string;
+    /** The port that was used because the URL has none, and no listener is on the default port. */
+    readonly assumedPort?: number;
   };
   /** Why the request reaches no listener. */
   readonly problem?: string;
@@ -175,11 +177,13 @@ export interface ExplainedResponse {
   /** Set if no route matches at a listener where grants decide. */
   readonly grant?: ExplainedGrant;
   readonly entrances: readonly ListenerView[];
+  /** The certificates that the handshake can present, such as `Secret/shop/tls`: one for each key type. */
+  readonly certificates?: readonly string[];
   readonly routeId?: string;
   readonly rule?: RuleView | undefined;
   /** What each address and country rule says about the client, if the request names one. */
   readonly client?: readonly ClientVerdict[];
-  /** The problems of the route and its policies. */
+  /** The problems of the certificates, the route, its policies and backends, and the host's routes that are not served. */
   readonly problems?: readonly Problem[];
   /** In the order of `rule.backends`. */
   readonly backends?: readonly {

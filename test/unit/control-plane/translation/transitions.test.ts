@@ -65,6 +65,7 @@ function sendRequest(translation: Translation, url: string, headers: readonly st
   const explained = explainRequest(translation.configuration, parseRequest([url], { header: headers }), {
     controls: DRY_RUN_CONTROLS,
     assumesEndpoints: true,
+    nowMs: 0,
     storing: [],
     describeRule: (_route, { index }) => ({ index, matches: [], filters: [], policies: [], backends: [] }),
   });

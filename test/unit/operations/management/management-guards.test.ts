@@ -27,7 +27,7 @@ const OPTIONS = {
     ),
     '/cache': cacheHandler({ report: fail, inspect: fail }),
     ...dashboardHandlers({} as never),
-    ...adviceHandlers({ state: { observingUntilMs: 1 }, routePrefixes, observe: fail }),
+    ...adviceHandlers({ state: { observingUntilMs: 1 }, routePrefixes, observe: fail }, () => []),
   },
   actions: { '/purge': purgeAction({ purge: fail }, createLogger('silent')) },
   signedActions: { '/signed': fail },
@@ -125,10 +125,9 @@ describe('the work that the management port accepts', () => {
 
   it('is one observation at a time, also if two callers arrive together', async () => {
     const state: { observingUntilMs?: number } = {};
-    const reply = await adviceHandlers({ state, routePrefixes, observe: fail })['/trickster/advise']?.(
-      urlOf(),
-      caller,
-    );
+    const reply = await adviceHandlers({ state, routePrefixes, observe: fail }, () => [])[
+      '/trickster/advise'
+    ]?.(urlOf(), caller);
     state.observingUntilMs = 1;
     const output = new PassThrough();
     reply?.stream?.(output);

@@ -30,6 +30,8 @@ describe('the selection of firewall findings', () => {
     ['id=job', []],
     ['result=detected', ['ab99ef']],
     ['search=942100 shop.test/SEARCH', ['ab12cd']],
+    ['search=ID ab12cd', ['ab12cd']],
+    ['search=https://shop.test:8443/cart?q=1', ['ab99ef']],
     ['search=args:q&result=failed', []],
   ] as const)
     it(`finds ${ids.length} for "${query}"`, () => {

@@ -1,12 +1,17 @@
 import { expect } from 'chai';
 
-import { describeAddress, describeSurvey } from '../../../../src/tools/cli/cache-command.js';
+import { describeSurvey } from '../../../../src/tools/cli/cache-command.js';
 import { sumSeries } from '../../../../src/operations/management/api/cache.js';
+import { addressLines, lookUpAddress } from '../../../../src/operations/management/api/cache-address.js';
+import type { AddressReport } from '../../../../src/shared/ir/cache-survey.js';
 import type { ExplainedResponse, Explanation } from '../../../../src/operations/management/api/routes.js';
 
 const explained = (answer: Partial<ExplainedResponse>): Explanation => ({
   answers: [{ summary: '', entrances: [], routeId: 'HTTPRoute/a/b', ...answer }],
 });
+
+const describeAddress = (...given: Parameters<typeof addressLines>): string =>
+  `${addressLines(...given).join('\n')}\n`;
 
 const NOW = 1_000_000_000;
 
@@ -135,6 +140,49 @@ size  uses   age  hottest
       .to.contain('freshness.statusTTLs')
       .and.not.to.contain('defaultTTL');
   });
+
+  it('names a failing backend or a refusal, of which the cache has no record', () => {
+    const id = 'Service/a/web/80';
+    const backend = { id, share: 1, policies: [], endpointCount: 1, endpoints: [] };
+    const rule = { index: 0, matches: [], filters: [], policies: [], backends: [backend] };
+    const problems = [
+      { severity: 'error', subject: id, cause: 'The only endpoint is failing.', fix: '' },
+    ] as const;
+    const backends = [{ cached: true }];
+    expect(addressLines({ stored: [] }, explained({ rule, problems, backends }), NOW)).to.deep.equal([
+      'Not cached.',
+      'The backend Service a/web:80 fails. The only endpoint is failing.',
+    ]);
+    const response = { status: 401, cause: 'unauthenticated' };
+    expect(addressLines({ stored: [] }, explained({ response, backends }), NOW)).to.deep.equal([
+      'Not cached.',
+      'The gateway responds to this request with 401 (unauthenticated).',
+    ]);
+  });
+
+  for (const [typed, requested] of [
+    ['http://a.test:8480/x', 'http://a.test/x'],
+    ['http://a.test/x', 'http://a.test:8480/x'],
+  ] as const)
+    it(`reports ${requested} for ${typed}, if only that form was requested`, async () => {
+      const last = { said: 'fwd=uri-miss; detail=private', atMs: NOW };
+      const request = {
+        method: 'GET',
+        scheme: 'http',
+        authority: '',
+        path: '/x',
+        ...(!typed.includes('8480') && { assumedPort: 8480 }),
+      };
+      const queries = {
+        report: (url: string) =>
+          Promise.resolve<AddressReport>({ stored: [], ...(url === requested && { last }) }),
+        explanation: () => Promise.resolve({ ...cached, request }),
+      };
+      expect((await lookUpAddress(typed, queries)).join(' '))
+        .to.include(`result for ${requested}`)
+        .and.include('detail=private');
+      expect((await lookUpAddress(requested, queries))[0]).to.equal('Not cached.');
+    });
 
   it('reports why nothing is stored', () => {
     const requests = {

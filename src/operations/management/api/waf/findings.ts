@@ -11,7 +11,7 @@ export function selectFindings(
   parameters: URLSearchParams,
 ): readonly WafEvent[] {
   const result = parameters.get('result') ?? '';
-  const words = parameters.get('search')?.toLowerCase().match(/\S+/g) ?? [];
+  const words = parameters.get('search')?.toLowerCase().match(/\S+/g)?.flatMap(withoutScheme) ?? [];
   return withId(events, parameters.get('id')?.trim() ?? '').filter(
     (event) => ['', event.result].includes(result) && words.every((word) => textOf(event).includes(word)),
   );
@@ -28,7 +28,15 @@ function withId(events: readonly WafEvent[], text: string): readonly WafEvent[] 
   );
 }
 
-function textOf({ method, host, path, client, route, policy, matches }: WafEvent): string {
+/** A finding has no scheme, and neither the port nor the query of a pasted URL need be in it. */
+function withoutScheme(word: string): readonly string[] {
+  const url = word.includes('://') ? URL.parse(word) : null;
+  return url ? [url.hostname, url.pathname.toLowerCase()] : [word];
+}
+
+function textOf({ id, requestId, method, host, path, client, route, policy, matches }: WafEvent): string {
   const rules = matches.map(({ rule, message, field = '' }) => `${rule} ${message} ${field}`);
-  return [method, host + path, client, route, policy, ...rules].join(' ').toLowerCase();
+  return [`ID ${id}`, requestId, method, host + path, client, route, policy, ...rules]
+    .join(' ')
+    .toLowerCase();
 }
