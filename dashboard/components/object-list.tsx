@@ -1,5 +1,5 @@
 /** The list of routes, Gateways, backends or policies, with its filters and pages. Its state is in the URL. */
-import type { VNode } from 'preact';
+import type { ComponentChildren, VNode } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 
 import { labelOf, latencyText, percentText } from '../../src/operations/management/api/format.js';
@@ -7,7 +7,13 @@ import type { Overview } from '../../src/operations/management/api/overview.js';
 import { NO_TRAFFIC } from '../../src/operations/management/api/traffic.js';
 import { setQuery } from '../data/location.js';
 import { orDash, rateText, ratio } from '../data/numbers.js';
-import { carriesRequests, type Traffic, type TrafficById, trafficOf } from '../data/use-traffic.js';
+import {
+  carriesRequests,
+  periodText,
+  type Traffic,
+  type TrafficById,
+  trafficOf,
+} from '../data/use-traffic.js';
 import { pageOf, Pages } from './pages.js';
 import { type Column, ObjectName, Table } from './parts.js';
 
@@ -66,8 +72,13 @@ interface ListProps<Item> {
   /** Absent for objects whose requests are not counted. */
   readonly traffic?: TrafficById | undefined;
   readonly query: URLSearchParams;
-  /** How well an item matches a word that is an address. Undefined if it does not. */
-  readonly scoreOf?: (item: Item, word: string) => number | undefined;
+  readonly searchHint?: string;
+  /** Replaces the search for text: the ids that were found, in the order in which they are listed. */
+  readonly found?: readonly string[] | undefined;
+  /** `found` is not complete yet. */
+  readonly isSearching?: boolean;
+  /** Shown between the filters and the list. */
+  readonly children?: ComponentChildren;
 }
 
 function namespaceOf({ id }: Listed): string {
@@ -90,24 +101,14 @@ function filtersOf(
   };
 }
 
-/** The scores of the items that match every word, by id. One that matches any address counts only if nothing else does. */
-function searched<Item extends Listed>(
-  items: readonly Item[],
-  search: string,
-  scoreOf: ListProps<Item>['scoreOf'],
-): ReadonlyMap<string, number> {
-  const words = search.match(/\S+/g) ?? [];
-  const found = items.flatMap((item) => {
-    const text = search && [labelOf(item.id), ...item.terms].join(' ').toLowerCase();
-    const scores = words.map((word) => {
-      const score = scoreOf?.(item, word);
-      return text.includes(word.toLowerCase()) ? 1 + (score ?? 0) : score;
-    });
-    if (!scores.every((score) => score !== undefined)) return [];
-    return { id: item.id, isSpecific: !scores.includes(0), sum: scores.reduce((a, b) => a + b, 0) };
-  });
-  const specific = found.filter(({ isSpecific }) => isSpecific);
-  return new Map((specific.length > 0 ? specific : found).map(({ id, sum }) => [id, sum]));
+/** The ids of the items that contain every word. */
+export function withText(items: readonly Listed[], search: string): readonly string[] {
+  const words = search.toLowerCase().match(/\S+/g) ?? [];
+  const matches = ({ id, terms }: Listed): boolean => {
+    const text = search && [labelOf(id), ...terms].join(' ').toLowerCase();
+    return words.every((word) => text.includes(word));
+  };
+  return items.filter(matches).map(({ id }) => id);
 }
 
 function rowsOf<Item extends Listed>({
@@ -115,7 +116,7 @@ function rowsOf<Item extends Listed>({
   overview,
   traffic,
   query,
-  scoreOf,
+  found,
 }: ListProps<Item>): readonly Row<Item>[] {
   const { namespace, health, search, order } = filtersOf(query);
   const severities = new Map(
@@ -128,12 +129,12 @@ function rowsOf<Item extends Listed>({
   );
   const otherwise = defaultHealth(overview);
   const inNamespace = items.filter((item) => namespace === '' || namespaceOf(item) === namespace);
-  const scores = searched(inNamespace, search, scoreOf);
+  const positions = new Map((found ?? withText(inNamespace, search)).map((id, i) => [id, i]));
   const byOrder = ORDERS.get(order) ?? (() => 0);
-  const byScore = (a: Listed, b: Listed): number =>
-    query.has('sort') ? 0 : (scores.get(b.id) ?? 0) - (scores.get(a.id) ?? 0);
+  const byPosition = (a: Listed, b: Listed): number =>
+    !found || query.has('sort') ? 0 : (positions.get(a.id) ?? 0) - (positions.get(b.id) ?? 0);
   return inNamespace
-    .filter(({ id }) => scores.has(id))
+    .filter(({ id }) => positions.has(id))
     .map((item): Row<Item> => {
       const worst = severities.get(item.id) ?? otherwise;
       const counts = carriesRequests(item.id) && !item.isStream ? trafficOf(traffic, item.id) : undefined;
@@ -145,12 +146,13 @@ function rowsOf<Item extends Listed>({
       };
     })
     .filter((row) => health === '' || row.health === health)
-    .sort((a, b) => byScore(a, b) || byOrder(a, b));
+    .sort((a, b) => byPosition(a, b) || byOrder(a, b));
 }
 
 export function ObjectList<Item extends Listed>(props: ListProps<Item>): VNode {
-  const { noun, items, columns, empty, traffic, query } = props;
+  const { noun, items, columns, empty, traffic, query, isSearching, children } = props;
   const [one, many] = noun;
+  const noMatch = isSearching ? 'Searching…' : `No ${one} matches the filters.`;
   const rows = rowsOf(props);
   const page = pageOf(rows, query, PAGE_SIZE);
   const first: readonly Column<Row<Item>>[] = [
@@ -160,17 +162,18 @@ export function ObjectList<Item extends Listed>(props: ListProps<Item>): VNode {
   return (
     <>
       <Filters {...props} />
+      {children}
       <div class="card list">
         <Table
           columns={[...first, ...columns]}
           rows={page.rows}
           keyOf={({ id }) => id}
-          empty={items.length === 0 ? empty : `No ${one} matches the filters.`}
+          empty={items.length === 0 ? empty : noMatch}
         />
         {rows.length > 0 && (
           <Pages page={page}>
             {rows.length.toLocaleString('en')} {rows.length === 1 ? one : many}.
-            {traffic && ' Traffic is that of the last minute, while this page is open.'}
+            {traffic && traffic.seconds > 0 && ` Traffic is that of ${periodText(traffic)}.`}
           </Pages>
         )}
       </div>
@@ -178,7 +181,13 @@ export function ObjectList<Item extends Listed>(props: ListProps<Item>): VNode {
   );
 }
 
-function Filters<Item extends Listed>({ items, overview, traffic, query, scoreOf }: ListProps<Item>): VNode {
+function Filters<Item extends Listed>({
+  items,
+  overview,
+  traffic,
+  query,
+  searchHint = 'Any text in the list',
+}: ListProps<Item>): VNode {
   const { namespace, health, search, order } = filtersOf(query);
   const otherwise = defaultHealth(overview);
   const namespaces = [...new Set([...items.map(namespaceOf), namespace])]
@@ -186,7 +195,7 @@ function Filters<Item extends Listed>({ items, overview, traffic, query, scoreOf
     .sort();
   return (
     <div class="fields">
-      <Search value={search} hint={scoreOf ? 'A URL, host, path or name' : 'Any text in the list'} />
+      <Search value={search} hint={searchHint} />
       <Choice label="Namespace" name="namespace" value={namespace} options={['', ...namespaces]} />
       <Choice label="Health" name="health" value={health} options={['', 'error', 'warning', otherwise]} />
       <Choice

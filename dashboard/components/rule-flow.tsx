@@ -108,7 +108,7 @@ function Backend({ backend, traffic }: { backend: BackendView; traffic: Traffic 
         {id ? <ObjectName id={id} /> : <b>Invalid reference</b>}
         {facts.length > 0 && <small>{facts.join(' · ')}</small>}
         {traffic && (
-          <small title="In the last minute, from all rules and routes that use this backend">
+          <small title="In the period of the charts, from all rules and routes that use this backend">
             Backend total: {orDash(traffic.rate, rateText)} ·{' '}
             {orDash(ratio(traffic.recent.serverErrors, traffic.recent.requests), percentText)} 5xx
           </small>

@@ -1,10 +1,10 @@
 import type { VNode } from 'preact';
 
-import { latencyText, percentText } from '../../src/operations/management/api/format.js';
+import { countText, latencyText, percentText } from '../../src/operations/management/api/format.js';
 import { NO_TRAFFIC, type TrafficCounts } from '../../src/operations/management/api/traffic.js';
-import { hitRatio, numberText, orDash, rateText, ratio } from '../data/numbers.js';
+import { hitRatio, orDash, rateText, ratio } from '../data/numbers.js';
 import type { Theme } from '../data/theme.js';
-import { RECENT_SECONDS, type TrafficById, trafficOf } from '../data/use-traffic.js';
+import { periodText, RECENT_SECONDS, type TrafficById, trafficOf } from '../data/use-traffic.js';
 import { Chart } from './chart.js';
 import { Empty, isRoute } from './parts.js';
 
@@ -85,8 +85,8 @@ export function TrafficCharts({
   const hintOf = (title: string, value: number | undefined): string => {
     if (title === HIT_RATIO.title && !isCached) return 'not cached';
     if (seconds === 0) return 'loading';
-    if (value !== undefined) return `in the last ${Math.min(RECENT_SECONDS, Math.round(seconds))} s`;
-    return recent.requests > 0 ? 'no requests to a cached rule' : 'no requests';
+    if (value !== undefined) return `in ${periodText(traffic)}`;
+    return recent.requests > 0 ? 'no requests to a cached rule' : `no requests in ${periodText(traffic)}`;
   };
   return (
     <>
@@ -113,11 +113,11 @@ export function TrafficCharts({
         ))}
       </div>
       <p class="muted">
-        Since the gateway started: {numberText(total.requests)} requests, {numberText(total.clientErrors)}{' '}
-        with 4xx, {numberText(total.serverErrors)} with 5xx
+        Since the gateway started: {countText(total.requests, 'request')},{' '}
+        {total.clientErrors.toLocaleString('en')} with 4xx, {total.serverErrors.toLocaleString('en')} with 5xx
         {isRoute(id) &&
           isCached &&
-          `, ${numberText(total.cacheHits - revalidations)} cache hits, ${numberText(revalidations)} revalidations`}
+          `, ${countText(total.cacheHits - revalidations, 'cache hit')}, ${countText(revalidations, 'revalidation')}`}
         .
       </p>
     </>

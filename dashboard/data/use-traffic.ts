@@ -18,7 +18,7 @@ const MAX_INTERVAL_MS = 4 * SAMPLE_MS;
 export interface Traffic {
   /** Since the gateway started. */
   readonly total: TrafficCounts;
-  /** Within {@link RECENT_SECONDS}. */
+  /** In the last {@link TrafficById.seconds}. */
   readonly recent: TrafficCounts;
   /** Recent requests per second. Undefined after the first poll. */
   readonly rate: number | undefined;
@@ -26,6 +26,7 @@ export interface Traffic {
 
 /** The traffic between two polls. */
 interface Interval {
+  readonly startMs: number;
   readonly atMs: number;
   readonly seconds: number;
   readonly counts: ReadonlyMap<string, TrafficCounts>;
@@ -37,12 +38,12 @@ export interface TrafficById {
   readonly byId: ReadonlyMap<string, Traffic>;
   /** The backends that have a concurrency limit. */
   readonly queues: TrafficReport['queues'];
-  /** Oldest first. */
+  /** For charts, oldest first. There may be gaps between them. */
   readonly intervals: readonly Interval[];
   /** The routes and backends beyond the limit of those that are counted. */
   readonly uncounted: ReadonlySet<string>;
   readonly series: TrafficReport['series'];
-  /** The sum of the intervals. */
+  /** The period of the recent figures. It ends now, and has no gap. */
   readonly seconds: number;
 }
 
@@ -56,6 +57,10 @@ export function trafficOf(traffic: TrafficById | undefined, id: string): Traffic
 /** TCP, TLS and UDP routes carry no requests. */
 export function carriesRequests(id: string): boolean {
   return !/^(TCP|TLS|UDP)Route/.test(id);
+}
+
+export function periodText({ seconds }: TrafficById): string {
+  return `the last ${Math.round(seconds)} s`;
 }
 
 export function useTraffic(): TrafficById | undefined {
@@ -72,7 +77,7 @@ function intervalsSince(
   previous: TrafficById,
   { atMs, series, routes, backends }: TrafficReport,
 ): readonly Interval[] {
-  const recent = previous.intervals.filter((interval) => interval.atMs > atMs - RECENT_SECONDS * 1000);
+  const recent = previous.intervals.filter((interval) => interval.startMs >= atMs - RECENT_SECONDS * 1000);
   const elapsedMs = atMs - previous.atMs;
   if (previous.series !== series || elapsedMs <= 0 || elapsedMs > MAX_INTERVAL_MS) return recent;
   const counts = new Map<string, TrafficCounts>();
@@ -80,7 +85,14 @@ function intervalsSince(
     const added = combineCounts(total, previous.byId.get(total.id)?.total ?? NO_TRAFFIC, minus);
     if (added.requests > 0) counts.set(total.id, added);
   }
-  return [...recent, { atMs, seconds: elapsedMs / 1000, counts }];
+  return [...recent, { startMs: previous.atMs, atMs, seconds: elapsedMs / 1000, counts }];
+}
+
+/** What was recorded before a gap does not describe the present, so it stays in the charts and leaves the figures. */
+function sinceLastGap(intervals: readonly Interval[], nowMs: number): readonly Interval[] {
+  return intervals.slice(
+    intervals.findLastIndex(({ atMs }, i) => atMs !== (intervals[i + 1]?.startMs ?? nowMs)) + 1,
+  );
 }
 
 function withReport(previous: TrafficById | undefined, report: TrafficReport): TrafficById {
@@ -88,9 +100,10 @@ function withReport(previous: TrafficById | undefined, report: TrafficReport): T
   const uncounted = new Set([...uncountedRoutes, ...uncountedBackends]);
   const totals = [...routes, ...backends].filter(({ id }) => !uncounted.has(id));
   const intervals = previous ? intervalsSince(previous, report) : [];
-  const seconds = intervals.reduce((sum, interval) => sum + interval.seconds, 0);
+  const current = sinceLastGap(intervals, atMs);
+  const seconds = current.reduce((sum, interval) => sum + interval.seconds, 0);
   const sums = new Map<string, TrafficCounts>();
-  for (const [id, added] of intervals.flatMap(({ counts }) => [...counts]))
+  for (const [id, added] of current.flatMap(({ counts }) => [...counts]))
     sums.set(id, combineCounts(sums.get(id) ?? NO_TRAFFIC, added, plus));
   const byId = new Map(
     totals.map((total): [string, Traffic] => {

@@ -1,13 +1,11 @@
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 
-import { addressLines } from '../../src/operations/management/api/cache-address.js';
-import type { Explanation } from '../../src/operations/management/api/routes.js';
-import type { AddressReport } from '../../src/shared/ir/cache-survey.js';
+import { lookUpAddress } from '../../src/operations/management/api/cache-address.js';
 import { Card, Failure } from '../components/parts.js';
 import { QueryForm } from '../components/query-form.js';
 import { requestJson } from '../data/request.js';
-import { pastedUrl } from '../data/route-search.js';
+import { pastedUrl } from '../data/use-explanation.js';
 import { usePolling } from '../data/use-polling.js';
 
 const REFRESH_MS = 5_000;
@@ -45,12 +43,13 @@ export function CacheAddress({ query }: { query: URLSearchParams }): VNode {
 function Report({ url, version }: { url: string; version: string }): VNode {
   const parameters = new URLSearchParams({ url }).toString();
   const { data, error } = usePolling<readonly string[]>(
-    async (signal) => {
-      const [report, explanation] = await Promise.all([
-        requestJson<AddressReport>(`cache?${parameters}`, signal),
-        requestJson<Explanation>(`explain?${parameters}`, signal),
-      ]);
-      return addressLines(report, explanation, Date.now());
+    (signal) => {
+      const query = <T,>(path: string, address: string): Promise<T> =>
+        requestJson<T>(`${path}?${new URLSearchParams({ url: address }).toString()}`, signal);
+      return lookUpAddress(url, {
+        report: (address) => query('cache', address),
+        explanation: (address) => query('explain', address),
+      });
     },
     url,
     REFRESH_MS,

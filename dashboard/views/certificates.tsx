@@ -1,11 +1,11 @@
 import type { VNode } from 'preact';
 
-import { EXPIRY_WARNING_MS, type InventoryEntry } from '../../src/operations/management/api/certificates.js';
+import type { InventoryEntry } from '../../src/operations/management/api/certificates.js';
 import { ageText, countText } from '../../src/operations/management/api/format.js';
 import { Search } from '../components/object-list.js';
 import { pageOf, Pages } from '../components/pages.js';
 import { type Column, Failure, ObjectName, ObjectNames, Table, Wrapping } from '../components/parts.js';
-import { pastedUrl } from '../data/route-search.js';
+import { pastedUrl, useExplanation } from '../data/use-explanation.js';
 import { useJson } from '../data/use-polling.js';
 
 const PAGE_SIZE = 50;
@@ -26,9 +26,12 @@ const COLUMNS: readonly Column<InventoryEntry>[] = [
     title: 'Names',
     style: 'wide',
     cell: (entry) => (
-      <span class="mono">
-        <Wrapping text={namesOf(entry).join(', ')} />
-      </span>
+      <>
+        <span class="mono">
+          <Wrapping text={namesOf(entry).join(', ')} />
+        </span>
+        {entry.problem && <span class="problem">{entry.problem.cause}</span>}
+      </>
     ),
   },
   { title: 'Issuer', style: 'text', cell: ({ issuer }) => <span title={issuer}>{issuerText(issuer)}</span> },
@@ -76,31 +79,34 @@ function User({ user }: { user: string }): VNode {
   );
 }
 
-/** A host or URL also finds the certificate with its wildcard. */
-function matches(entry: InventoryEntry, word: string): boolean {
-  const { secret, names, issuer, usedBy, ingresses = [] } = entry;
-  if ([secret, names, issuer, ...usedBy, ...ingresses].join(' ').toLowerCase().includes(word)) return true;
-  const host = pastedUrl(word)?.hostname;
-  return (
-    host !== undefined && namesOf(entry).some((name) => [host, host.replace(/^[^.]+/, '*')].includes(name))
-  );
+function hasText({ secret, names, issuer, usedBy, ingresses = [] }: InventoryEntry, word: string): boolean {
+  return [secret, names, issuer, ...usedBy, ...ingresses].join(' ').toLowerCase().includes(word);
 }
 
-function Expiry({ validTo, isAutomatic }: InventoryEntry): VNode {
+/** The Secrets of the certificates that the gateway presents for a host or URL. */
+function usePresented(search: string): readonly string[] {
+  const url = pastedUrl(search);
+  const { data } = useExplanation(url && `https://${search.startsWith('http://') ? url.hostname : url.host}`);
+  const keys = data?.answers?.flatMap(({ certificates = [] }) => certificates) ?? [];
+  return keys.map((key) => key.replace(/^Secret\//, ''));
+}
+
+function Expiry({ validTo, problem }: InventoryEntry): VNode {
+  if (problem?.severity === 'error') return <span class="badge error">not valid</span>;
   const leftMs = Date.parse(validTo) - Date.now();
-  if (leftMs <= 0) return <span class="badge error">expired</span>;
   const days = Math.floor(leftMs / 86_400_000);
   const text = days > 1 ? countText(days, 'day') : ageText(leftMs / 1000);
-  return (
-    <span class={`badge ${leftMs < EXPIRY_WARNING_MS && !isAutomatic ? 'warning' : 'ok'}`}>in {text}</span>
-  );
+  return <span class={`badge ${problem?.severity ?? 'ok'}`}>in {text}</span>;
 }
 
 export function CertificatesView({ query }: { query: URLSearchParams }): VNode {
   const { data, error } = useJson<readonly InventoryEntry[]>('certificates', 30_000);
   const search = query.get('search') ?? '';
   const words = search.toLowerCase().split(/\s+/);
-  const found = (data ?? []).filter((entry) => words.every((word) => matches(entry, word)));
+  const presented = usePresented(search.trim());
+  const found = (data ?? []).filter(
+    (entry) => presented.includes(entry.secret) || words.every((word) => hasText(entry, word)),
+  );
   const page = pageOf(found, query, PAGE_SIZE);
   return (
     <>

@@ -100,7 +100,7 @@ export function FirewallView({
         </label>
         <label class="grow">
           Search
-          <input name="search" placeholder="Rule, field, host, path, client, route or policy" />
+          <input name="search" placeholder="ID, URL, rule, field, client, route or policy" />
         </label>
         <label>
           Result

@@ -142,7 +142,15 @@ export function OverviewView({
 }): VNode {
   const { problems, problemCount, samples, replicas, atMs = Date.now() } = overview;
   const minutes = WINDOWS.find((each) => String(each) === query.get('minutes')) ?? 1;
-  const charts = useMemo(() => chartsOf(samples, minutes, atMs), [samples, minutes, atMs]);
+  const { charts, counted } = useMemo(() => {
+    const shown = samples.filter((sample) => sample.atMs > atMs - minutes * 60_000);
+    // What was recorded before all replicas restarted stays in the charts, and leaves the figures.
+    const sinceMs = Math.min(...replicas.map(({ startedAtMs = Infinity }) => startedAtMs));
+    const current = shown.filter((sample) => sample.atMs > sinceMs);
+    const hasPoints = samples.some(({ cachedPoints, fetchedPoints }) => cachedPoints + fetchedPoints > 0);
+    return { charts: chartsOf(shown, current, hasPoints, atMs), counted: current };
+  }, [samples, replicas, minutes, atMs]);
+  const covered = ageText((counted.length * SAMPLE_MS) / 1000);
   const started = replicas.filter(({ startedAtMs = 0 }) => startedAtMs > atMs - minutes * 60_000);
   return (
     <>
@@ -167,19 +175,16 @@ export function OverviewView({
       ) : (
         <p class="notice ok">
           <b>No problems found.</b>{' '}
-          {samples.length > 0 &&
-            samples.every(({ requests }) => requests === 0) &&
-            `No requests in the last ${ageText((samples.length * SAMPLE_MS) / 1000)}.`}
+          {counted.length > 0 &&
+            counted.every(({ requests }) => requests === 0) &&
+            'No requests in the period shown.'}
         </p>
       )}
-      {started.length > 0 && (
-        <p class="muted">
-          {started
-            .map(({ name, startedAtMs = 0 }) => `${name} started at ${timeText(startedAtMs)}`)
-            .join(', ')}
-          . Counts restart with their replica.
-        </p>
-      )}
+      <p class="muted" aria-label="Period">
+        The figures cover {covered} of the last {minutes} min.{' '}
+        {started.length > 0 &&
+          `Counts restart with their replica: ${started.map(({ name, startedAtMs = 0 }) => `${name} started at ${timeText(startedAtMs)}`).join(', ')}.`}
+      </p>
       {[charts.slice(0, TRAFFIC_CHARTS), charts.slice(TRAFFIC_CHARTS)].map((row, i) => (
         <div key={i} class="charts">
           {row.map((chart) => (
@@ -191,20 +196,22 @@ export function OverviewView({
   );
 }
 
-function chartsOf(all: readonly TrafficSample[], minutes: number, nowMs: number) {
-  const start = nowMs - minutes * 60_000;
-  const samples = all.filter(({ atMs }) => atMs >= start);
-  const totals = samples.reduce<TrafficTotals>((sum, sample) => combineTotals(sample, sum, plus), NOTHING);
+function chartsOf(
+  samples: readonly TrafficSample[],
+  counted: readonly TrafficSample[],
+  hasPoints: boolean,
+  nowMs: number,
+) {
+  const totals = counted.reduce<TrafficTotals>((sum, sample) => combineTotals(sample, sum, plus), NOTHING);
   const seconds = SAMPLE_MS / 1000;
   const times = samples.map(({ atMs }) => atMs / 1000);
-  const hasPoints = all.some(({ cachedPoints, fetchedPoints }) => cachedPoints + fetchedPoints > 0);
   const spans = samples.map(() => seconds);
   return (hasPoints ? FIGURES.toSpliced(-2, 0, POINTS) : FIGURES).map(({ headline, series, ...figure }) => {
-    const value = samples.length > 0 ? headline(totals, samples.length * seconds) : '–';
+    const value = counted.length > 0 ? headline(totals, counted.length * seconds) : '–';
     const reason = totals.requests > 0 ? 'no requests to a cached rule' : 'no requests';
     return {
       ...figure,
-      ...(value === '–' && { hint: samples.length > 0 ? reason : 'no data yet' }),
+      ...(value === '–' && { hint: counted.length > 0 ? reason : 'no data yet' }),
       value,
       times,
       spans,

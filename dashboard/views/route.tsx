@@ -39,15 +39,15 @@ export function RouteView({
       {data?.notServed && (
         <p class="notice warning">
           The gateway does not serve this route
-          {data.notServed.hosts.length > 0 && ` for ${data.notServed.hosts.join(', ')}`}.{' '}
+          {data.notServed.hosts.length > 0 && ` for ${data.notServed.hosts.join(', ')}`}. Reason:{' '}
           {data.notServed.reason}
         </p>
       )}
       {problems.length > 0 && <ProblemList problems={problems} total={problems.length} />}
+      {hasRequests && <TrafficCharts {...{ id, traffic, theme, isCached }} />}
       {attachments.map((attachment, i) => (
         <RuleFlow key={i} {...attachment} traffic={traffic?.byId} />
       ))}
-      {hasRequests && <TrafficCharts {...{ id, traffic, theme, isCached }} />}
     </>
   );
 }

@@ -1,13 +1,14 @@
 import type { VNode } from 'preact';
 import { useMemo } from 'preact/hooks';
 
+import { requestText } from '../../src/operations/management/api/explain.js';
 import { labelOf, partsOf, percentText } from '../../src/operations/management/api/format.js';
 import type { Overview } from '../../src/operations/management/api/overview.js';
-import type { RouteSummary } from '../../src/operations/management/api/routes.js';
-import { type Listed, ObjectList, type Row, TRAFFIC_COLUMNS } from '../components/object-list.js';
+import type { Explanation, RouteSummary } from '../../src/operations/management/api/routes.js';
+import { type Listed, ObjectList, type Row, TRAFFIC_COLUMNS, withText } from '../components/object-list.js';
 import { type Column, Failure, Wrapping } from '../components/parts.js';
 import { hitRatio, numberText, orDash } from '../data/numbers.js';
-import { addressScore } from '../data/route-search.js';
+import { pastedUrl, useExplanation } from '../data/use-explanation.js';
 import { useJson } from '../data/use-polling.js';
 import type { TrafficById } from '../data/use-traffic.js';
 
@@ -86,6 +87,16 @@ export function RouteList({
   const version = `${overview.revision} ${overview.problemCount}`;
   const { data: served, error } = useJson<readonly RouteSummary[]>('routes', undefined, version);
   const routes = useMemo(() => listed(served ?? []), [served]);
+  const search = query.get('search')?.trim() ?? '';
+  const url = pastedUrl(search);
+  const explained = useExplanation(url && search, version);
+  // A host without a scheme and a path also stands for all routes that name it.
+  const found = url && [
+    ...new Set([
+      ...routesOf(explained.data),
+      ...(search.includes('/') ? [] : withText(routes, url.hostname)),
+    ]),
+  ];
   return (
     <>
       <Failure error={error} />
@@ -98,10 +109,46 @@ export function RouteList({
           overview={overview}
           traffic={traffic}
           query={query}
-          scoreOf={addressScore}
-        />
+          searchHint="A URL, or text in the list"
+          found={found}
+          isSearching={url !== undefined && explained.freshness === 'starting'}
+        >
+          <Failure error={explained.error} />
+          {explained.data && <Outcome explanation={explained.data} url={search} />}
+          {search.startsWith('/') && (
+            <p class="muted">To find the route that serves a path, enter the whole URL.</p>
+          )}
+        </ObjectList>
       )}
     </>
+  );
+}
+
+/** The routes that get the request, and then those of its host whose problems may be the reason for the result. */
+function routesOf({ answers = [], problems = [] }: Explanation = {}): readonly string[] {
+  return [
+    ...answers.flatMap(({ routeId }) => routeId ?? []),
+    ...[...problems, ...answers.flatMap((answer) => answer.problems ?? [])].map(({ subject }) => subject),
+  ];
+}
+
+function Outcome({
+  explanation: { request, problem, answers = [] },
+  url,
+}: {
+  explanation: Explanation;
+  url: string;
+}): VNode {
+  return (
+    <p class="notice" aria-label="Outcome">
+      {request && (
+        <b class="mono">
+          <Wrapping text={requestText(request)} />{' '}
+        </b>
+      )}
+      {problem ?? [...new Set(answers.map(({ summary }) => summary))].join(' ')}{' '}
+      <a href={`#/explain?${new URLSearchParams({ url }).toString()}`}>Explain the request</a>
+    </p>
   );
 }
 

@@ -18,6 +18,8 @@ const CLOCK = new Intl.DateTimeFormat('en-GB', {
 });
 const DAY = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short' });
 const MAX_SHOWN = 200;
+/** On a phone, the filters would fill the first screen. */
+const WIDE = matchMedia('(width >= 760px)');
 const FILTERS = [
   ['host', 'Host', 'shop.example.com'],
   ['route', 'Route', 'namespace/name'],
@@ -127,15 +129,20 @@ export function TailView({ query, hasReplicas }: { query: URLSearchParams; hasRe
         <h1>Live tail</h1>
         <PauseButton pause={pause} />
       </div>
-      <QueryForm query={query}>
-        {FILTERS.map(([name, label, example]) => (
-          <label key={name} class="grow">
-            {label}
-            <input name={name} placeholder={example} />
-          </label>
-        ))}
-        <button class="primary">Filter</button>
-      </QueryForm>
+      <details class="filters" open={WIDE.matches}>
+        <summary>
+          Filters{filter.size > 0 && `: ${[...filter].map(([name, value]) => `${name} ${value}`).join(', ')}`}
+        </summary>
+        <QueryForm query={query}>
+          {FILTERS.map(([name, label, example]) => (
+            <label key={name} class="grow">
+              {label}
+              <input name={name} placeholder={example} />
+            </label>
+          ))}
+          <button class="primary">Filter</button>
+        </QueryForm>
+      </details>
       <Failure error={error} />
       <PauseNotice pause={pause} />
       {error?.isTemporary !== false && (

@@ -265,17 +265,31 @@ async function checkKeyboardAndThemes({ page, check, open, screenshot }: Session
     await screenshot('overview-dark');
     await page.getByRole('button', { name: 'Light theme' }).click();
   });
-  await check('a phone screen needs no horizontal scrolling, and shows a short tail', async () => {
-    const size = page.viewportSize() ?? { width: 0, height: 0 };
-    await page.setViewportSize({ width: 390, height: 800 });
-    await until(async () => (await page.evaluate('document.documentElement.scrollWidth')) === 390, 100);
-    await screenshot('overview-phone');
-    await open('tail');
-    await page.locator('tbody tr').nth(20).waitFor({ state: 'attached' });
-    assert.equal(await page.locator('tbody tr:visible').count(), 20);
-    await screenshot('tail-phone');
-    await page.setViewportSize(size);
-  });
+  await check(
+    'a phone screen needs no horizontal scrolling, and shows requests and errors near the top',
+    async () => {
+      const size = page.viewportSize() ?? { width: 0, height: 0 };
+      await page.setViewportSize({ width: 390, height: 800 });
+      await until(async () => (await page.evaluate('document.documentElement.scrollWidth')) === 390, 100);
+      await screenshot('overview-phone');
+      await open('tail');
+      await page.locator('tbody tr').nth(20).waitFor({ state: 'attached' });
+      assert.equal(await page.locator('tbody tr:visible').count(), 20);
+      await screenshot('tail-phone');
+      const topOf = async (selector: string): Promise<number> =>
+        (await page.locator(selector).first().boundingBox())?.y ?? Infinity;
+      assert.ok((await topOf('tbody')) < 600, 'the first request is below the first screen');
+      await page.getByText('Filters', { exact: true }).click();
+      await page.getByLabel('Status').fill('5xx');
+      await page.keyboard.press('Enter');
+      await shows(page, 'summary', 'Filters: status 5xx');
+      await open('routes/HTTPRoute/default/storefront');
+      await shows(page, '.flow', 'shop.localhost');
+      await screenshot('route-phone');
+      assert.ok((await topOf('.chart[aria-label="Server errors"]')) < 1_000, 'the error rate is far down');
+      await page.setViewportSize(size);
+    },
+  );
 }
 
 /** A proxy on loopback sends the `Host` that a browser on another machine would send. */

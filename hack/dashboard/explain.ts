@@ -117,6 +117,7 @@ async function checkInput(session: Session): Promise<void> {
     ['ftp://shop.localhost/', {}, 'The scheme "ftp" is not supported'],
     ['htp://shop.localhost/', {}, 'The scheme "htp" is not supported'],
     ['hello world', {}, 'is not a URL'],
+    ['hello', {}, '"hello" is not a URL'],
     ['', {}, 'The URL is missing'],
     [url, { headers: 'X-Env=canary' }, 'is not in the form "Name: value"'],
     [url, { headers: `Cookie: ${'x'.repeat(20_000)}` }, 'too long to explain'],

@@ -72,17 +72,17 @@ async function submit(page: Page, label: string, text: string): Promise<void> {
 export async function checkSearches({ page, gateway, check, open, screenshot }: Session): Promise<void> {
   const mgmt = `http://127.0.0.1:${gateway.ports.management}`;
   await check(
-    'route search takes a URL, a real path, a host with a port and a host under a wildcard',
+    'route search takes a URL, a path of a rule, a host with a port and a host under a wildcard',
     async () => {
       await open('routes');
       for (const [text, route, count] of [
-        ['/products/42', 'default/catalog', 1],
+        ['/products', 'default/catalog', 1],
         ['http://shop.localhost/reviews', 'default/storefront', 1],
         ['https://API.localhost/orders/7?x=1', 'default/checkout', 1],
-        ['shop.localhost:8480', 'default/storefront', 1],
+        [`shop.localhost:${gateway.ports.http}`, 'default/storefront', 1],
         ['acme.tenants.localhost', 'default/tenants', 1],
-        ['http://news.localhost/today', 'default/rejected', 1],
-        ['api.localhost:8480', 'default/c', 2],
+        ['http://news.localhost/today', 'default/shop', 2],
+        [`api.localhost:${gateway.ports.http}`, 'default/c', 2],
       ] as const) {
         await page.getByLabel('Search').fill(text);
         await shows(page, 'tbody tr:first-child', route);
@@ -135,6 +135,16 @@ export async function checkFindings({ page, gateway, check, open, screenshot }: 
       await open('firewall?id=absent');
       await shows(page, 'main', 'No recent finding matches');
       await submit(page, 'ID', text);
+      await shows(page, 'tbody tr', id);
+    }
+  });
+  await check('the search of findings takes the ID of the 403 page, and a URL', async () => {
+    const { headers } = await sendRequest(gateway.ports.http, { host: 'api.localhost', path });
+    const id = String(headers['x-trickster-waf-id']);
+    for (const text of [`ID ${id}`, `http://api.localhost:${gateway.ports.http}${path}`]) {
+      await open('firewall?search=absent');
+      await shows(page, 'main', 'No recent finding matches');
+      await submit(page, 'Search', text);
       await shows(page, 'tbody tr', id);
     }
   });

@@ -1,13 +1,18 @@
 /** Outages, restarts and replicas that stop: every figure is current, or visibly is not. */
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
 
 import type { Page } from 'playwright-core';
 
 import type { Overview } from '../../src/operations/management/api/overview.js';
 import { serveMerged } from '../../src/tools/cli/plugin/merged-server.js';
+import { freePort } from '../../test/support/free-port.js';
+import * as k8s from '../../test/support/manifests.js';
 import { sendRequest } from '../../test/support/send-request.js';
 import { until } from '../../test/support/until.js';
 import type { DemoGateway } from '../demo/demo-gateway.js';
+import { httpRoute, rule } from '../demo/shop-objects.js';
 import { type Session, shows } from './checks.js';
 
 const NOTICE = '.notice.freshness';
@@ -107,6 +112,60 @@ export async function checkOutages({ page, gateway, check, open, screenshot }: S
     await gateway.restart();
     await shows(page, CURRENT, 'The observation was lost', 'Observe for 1m');
   });
+}
+
+export async function checkRepairedBackend({
+  page,
+  gateway,
+  check,
+  open,
+  screenshot,
+}: Session): Promise<void> {
+  let status = 500;
+  const port = await freePort();
+  const backend = createServer((_, response) => response.writeHead(status).end()).listen(port, '127.0.0.1');
+  await once(backend, 'listening');
+  const route = httpRoute('repaired', 'repaired.localhost', [rule('all', '/', ['repaired'])]);
+  gateway.writeObjects('repaired.yaml', k8s.yamlOf([route, k8s.serviceAt('default/repaired', port)]));
+  const errors = page.locator(`${CURRENT} .chart[aria-label="Server errors"]`);
+  /** Sends requests until the chart has a figure, and returns its percentage and its seconds. */
+  const firstFigure = async (): Promise<readonly number[]> => {
+    let found: readonly number[] = [];
+    await until(
+      async () => {
+        await sendRequest(gateway.ports.http, { host: 'repaired.localhost' });
+        found =
+          /([\d.]+)%\s+in the last (\d+) s/
+            .exec((await errors.allInnerTexts()).join())
+            ?.slice(1)
+            .map(Number) ?? [];
+        return found.length > 0;
+      },
+      100,
+      30_000,
+    );
+    return found;
+  };
+  await check('after a restart, the figures cover only the time since then', async () => {
+    await open('routes/HTTPRoute/default/repaired');
+    assert.equal((await firstFigure())[0], 100);
+    await gateway.kill();
+    await shows(page, NOTICE, 'does not respond');
+    status = 200;
+    const restartedAtMs = Date.now();
+    await gateway.restart();
+    const secondsSince = (): number => Math.ceil((Date.now() - restartedAtMs) / 1000);
+    const [percent, seconds = Infinity] = await firstFigure();
+    assert.equal(percent, 0);
+    assert.ok(seconds <= secondsSince(), `the figure claims ${seconds} s`);
+    await screenshot('route-restart');
+    await open('?minutes=15');
+    const period = await page.getByLabel('Period').innerText();
+    assert.ok(Number(/cover (\d+)s of the last 15 min/.exec(period)?.[1]) <= secondsSince() + 2, period);
+  });
+  gateway.writeObjects('repaired.yaml', '# No objects\n');
+  backend.closeAllConnections();
+  backend.close();
 }
 
 /** `second` is a gateway without other traffic, which this check stops. */

@@ -90,7 +90,7 @@ export async function checkKeptAdvice({ page, gateway, check, open }: Session): 
     async () => {
       await open('advice');
       await shows(page, '.advice', 'name: blog');
-      const other = await fetch(new URL('../advise?for=10m&route=default/absent', gateway.dashboardUrl));
+      const other = await fetch(new URL('../advise?for=10m&route=default/checkout', gateway.dashboardUrl));
       await shows(page, '[role=status]', 'Another tab or command started this observation');
       assert.ok(await page.getByRole('button', { name: 'Observe for 1m' }).isDisabled());
       await other.body?.cancel();
@@ -106,6 +106,11 @@ export async function checkKeptAdvice({ page, gateway, check, open }: Session): 
       await page.evaluate('navigator.clipboard.readText()'),
       await page.locator('pre').first().textContent(),
     );
+  });
+  await check('a route that does not exist is not observed', async () => {
+    await page.getByLabel('Only this route').fill('default/absent');
+    await page.getByRole('button', { name: 'Observe for 1m' }).click();
+    await shows(page, '[role=alert]', 'serves no HTTP route or Ingress named default/absent');
   });
   await check('one route can be observed', async () => {
     await page.getByLabel('Only this route').fill('default/checkout');

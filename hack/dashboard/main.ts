@@ -19,6 +19,7 @@ import {
   type Session,
 } from './checks.js';
 import { checkEveryLink } from './crawl.js';
+import { checkDecisions } from './decisions.js';
 import { checkExplain } from './explain.js';
 import {
   checkFindings,
@@ -28,7 +29,7 @@ import {
   TENANTS,
   withObjects,
 } from './finding.js';
-import { checkOutages, checkStoppingReplica } from './freshness.js';
+import { checkOutages, checkRepairedBackend, checkStoppingReplica } from './freshness.js';
 import { checkKeptAdvice, checkTailRows } from './kept-state.js';
 import { checkHealth } from './health.js';
 import { checkLongNames } from './long-names.js';
@@ -106,6 +107,8 @@ try {
         await checkEveryLink(session);
         await checkTailInput(session);
       }),
+    decisions: () => checkDecisions(session),
+    restart: () => checkRepairedBackend(session),
     outages: async () => {
       await withObjects(busy, [TENANTS], () => checkTailRows(session));
       await checkOutages(session);
