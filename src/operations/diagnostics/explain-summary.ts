@@ -81,5 +81,5 @@ function reasonsOf(
   const denial = verdicts.find(({ verdict }) => verdict === 'denied');
   return denial && (cause === 'ip-denied' || cause === 'location-denied')
     ? [`The client ${clientAddress} is refused by ${denial.control} of ${denial.policy}.`]
-    : [CAUSES[cause].text];
+    : [`Reason: ${CAUSES[cause].text}.`];
 }
