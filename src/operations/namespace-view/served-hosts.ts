@@ -76,7 +76,7 @@ export function exclusiveHosts(
     overlapping(host).some((other) =>
       portOf(other) === HTTPS_PORT
         ? other.hostname !== '' && (other.precedence?.[0] ?? other.routes).some(isForeign)
-        : other.routes.some((key) => isForeign(key) && !isOfGatewayOwner(key)),
+        : other.routes.some((key) => isForeign(key) && !isOfGatewayOwner(key, routesOn(host, namespace))),
     );
   const grants = lookupIn(new GrantTable().of(cluster));
   const isAlone = ({ socket, hostname, routes }: Host): boolean => {
@@ -116,8 +116,9 @@ function onOtherPort(hosts: readonly Host[]): (host: Host) => readonly Host[] {
   };
 }
 
-function isOfGatewayOwner(route: string): boolean {
-  return isInNamespace(route, parseObjectKey(splitRouteKey(route).gateway).namespace);
+/** Whether a route is in the namespace of the Gateway of each of the served routes. */
+function isOfGatewayOwner(route: string, served: readonly ServedRoute[]): boolean {
+  return served.every(({ gateway }) => isInNamespace(route, parseObjectKey(gateway).namespace));
 }
 
 function hostsOf({ listeners, virtualHosts }: ProxyConfiguration): readonly Host[] {

@@ -62,6 +62,14 @@ describe('the hosts that a namespace serves alone', () => {
       expect(hostsOfShop(route('shop', 'https', hostnames), route('blog', 'http', HOST))).to.deep.equal([]);
   });
 
+  it('exclude a host on port 443 that another team serves on port 80 of its own Gateway', () => {
+    const own = [
+      k8s.gateway('blog/gw', [{ name: 'http', protocol: 'HTTP', port: 80, hostname: HOST[0] }]),
+      k8s.httpRoute('blog/web', 'gw', [{}], { hostnames: HOST }),
+    ];
+    expect(hostsOfShop(route('shop', 'https', HOST), ...own)).to.deep.equal([]);
+  });
+
   it("include a host on port 443 that the platform's route has on port 80", () => {
     for (const hostnames of [HOST, undefined])
       expect(hostsOfShop(route('shop', 'https', HOST), route('infra', 'http', hostnames))).to.deep.equal([
