@@ -7,7 +7,7 @@ import type { RawObject } from './identify.js';
 const KIND = 'TricksterTrafficPolicy';
 
 /** A traffic policy without its invalid rules in detect mode. Undefined if it has other problems, and for other kinds. */
-export function withoutInvalidRules(
+export function parseWithoutInvalidRules(
   written: RawObject,
   problems: readonly FieldProblem[],
 ): { readonly object: AnyObject; readonly skippedRules: readonly FieldProblem[] } | undefined {
@@ -18,7 +18,7 @@ export function withoutInvalidRules(
   const strict = parseObject(KIND, manifest, 'strict');
   const further =
     'problems' in strict ? strict.problems.filter(({ path }) => !isSkippedEntry(raw, path)) : [];
-  if (further.length > 0) return withoutInvalidRules(raw, further);
+  if (further.length > 0) return parseWithoutInvalidRules(raw, further);
   const parsed = parseObject(KIND, manifest);
   return 'object' in parsed
     ? { object: Object.assign({ skippedRules }, parsed.object), skippedRules }

@@ -9,7 +9,7 @@ import { type FieldProblem, itemPath } from '../apis/validation/field-problem.js
 import { textAt } from '../kube/client/json.js';
 import { type FileProblem, problemNameOf } from './file-problem.js';
 import { identify, NO_OBJECT, type RawObject } from './identify.js';
-import { withoutInvalidRules } from './invalid-rules.js';
+import { parseWithoutInvalidRules } from './invalid-rules.js';
 import { isUnmarkedUtf16 } from './invisible-mistakes.js';
 import { type ParsedDocument, parseDocuments, segmentsOf } from './parse-document.js';
 import {
@@ -304,10 +304,10 @@ function readObject(raw: RawObject, lineOf: (path: string) => number, builder: R
   const origin = { lineOf, ...namespaceFlagOf(names, description) };
   const parsed = parseObject(description.kind, whole, 'strict');
   if ('problems' in parsed) {
-    const rest = withoutInvalidRules(whole, parsed.problems);
+    const rest = parseWithoutInvalidRules(whole, parsed.problems);
     if (rest) {
       for (const problem of rest.skippedRules) report(problem, rest.object);
-      accept(raw, { key: keyOf(rest.object), object: rest.object, lineOf }, builder);
+      accept(raw, { key: keyOf(rest.object), object: rest.object, ...origin }, builder);
       return;
     }
     addFaulty(names, description, builder);

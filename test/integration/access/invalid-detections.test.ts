@@ -22,6 +22,7 @@ const INVALID: readonly (readonly [control: string, spec: object, problem: strin
   ['ipACL', { ipACL: [{ deny: ['127.0.0.1'], ...DETECT }] }, 'spec.ipACL'],
   ['rateLimits[0]', { rateLimits: [{ limit: 1, window: '1d', ...DETECT }] }, 'spec.rateLimits[0].window'],
   ['rateLimits[0]', { rateLimits: [{ limit: 'ten', ...DETECT }, DETECT] }, 'spec.rateLimits[0].limit'],
+  ['rateLimits[0]', { rateLimits: [{ limit: 1, per: '1m', ...DETECT }] }, 'spec.rateLimits[0].per'],
   ['rateLimits', { rateLimits: { limit: 1, ...DETECT } }, 'spec.rateLimits'],
   ['geoIP', { geoIP: { denyCountries: ['France'], ...DETECT } }, 'spec.geoIP.denyCountries[0]'],
 ];
@@ -87,7 +88,7 @@ describe('a rule in detect mode', function () {
     expect(await statusOf()).to.equal(200);
   });
 
-  it('does not hide an invalid rule that is enforced, or a login that is indented into it', async () => {
+  it('does not hide an invalid rule that is enforced, or a restriction that is indented into it', async () => {
     const login = { authentication: { basic: { usersFrom: { name: 'users' } } } };
     for (const spec of [
       {
@@ -97,6 +98,14 @@ describe('a rule in detect mode', function () {
         ],
       },
       { ipACL: { deny: ['127.0.0.1'], ...DETECT, ...login } },
+      { ipACL: { deny: ['127.0.0.1'], ...DETECT, ...login.authentication } },
+      { ipACL: { deny: ['127.0.0.1'], ...DETECT, requestRewriter: [['header', 'delete', 'X-User']] } },
+      { ipACL: { deny: ['127.0.0.1'], ...DETECT, targetSelectors: [{ kind: 'HTTPRoute' }] } },
+      { denyHeaders: [{ name: 'X-Try', ...DETECT, patterns: ['a', ...NO_BOTS.denyHeaders] }] },
+      { rateLimits: [{ ...ONE_A_DAY, ...DETECT, keys: ['client_ip', ONE_A_DAY] }] },
+      { waf: { ...DETECT, rules: 'SecRuleRemoveById 1\nauthentication:\n  basic: {}\n' } },
+      { waf: { ...DETECT, rulesfrom: { name: 'rules' } } },
+      { waf: { ...DETECT, ruleFrom: 'rules' } },
       { ipACL: { deny: ['127.0.0.300'], mode: 'Detect' } },
     ]) {
       await serve();
@@ -106,8 +115,11 @@ describe('a rule in detect mode', function () {
   });
 
   it("still removes a client's country header when it is skipped", async () => {
-    await serve({ geoIP: { denyCountries: ['France'], countryHeader: 'X-Country', ...DETECT } });
-    expect(await send({ 'x-country': 'DE' })).to.include({ status: 200, body: 'undefined' });
+    for (const key of ['countryHeader', 'countryheader', 'contryHeader']) {
+      await serve();
+      await serve({ geoIP: { denyCountries: ['France'], [key]: 'X-Country', ...DETECT } });
+      expect(await send({ 'x-country': 'DE' }), key).to.include({ status: 200, body: 'undefined' });
+    }
   });
 
   it('keeps its position when an earlier one is skipped, and stops counting when it becomes invalid', async () => {

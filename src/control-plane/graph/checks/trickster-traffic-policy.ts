@@ -79,7 +79,7 @@ function enforcesAccess(spec: TricksterTrafficPolicy['spec']): boolean {
   return ACCESS_CONTROL_FIELDS.some((field) => Object.hasOwn(enforcing, field));
 }
 
-/** The policy as it applies: without the rules in detect mode that have one of the problems, or their unread fields. */
+/** Skips the rules in detect mode that have one of the problems. Their unread fields then no longer count against the policy. */
 export function withoutInvalidRules<P extends TricksterTrafficPolicy>(
   written: P,
   problems: readonly FieldProblem[],

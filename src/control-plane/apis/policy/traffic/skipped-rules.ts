@@ -5,9 +5,8 @@
 import type { PolicyField } from '../../../../controls/control-definition.js';
 import { controlFieldsOf } from '../../../../controls/definitions.js';
 import { isRecord, recordOf } from '../../../../shared/util/is-record.js';
-import { someField } from '../../../../shared/util/some-field.js';
 import { type FieldProblem, itemPath } from '../../validation/field-problem.js';
-import { ACCESS_CONTROL_FIELDS } from './trickster-traffic-policy.js';
+import { hasMisplacedField, withIntendedKeys } from './misplaced-fields.js';
 
 type Rule = Readonly<Record<string, unknown>>;
 
@@ -37,7 +36,7 @@ export function skipInvalidRules<P extends Policy>(policy: P, problems: readonly
   const changes = controlFieldsOf(spec).map(([control, value]) => {
     const { field, detectMode } = control;
     const path = `spec.${field}`;
-    if (isSkipped(control, value, path)) return [field, detectMode?.remainder?.(recordOf(value))] as const;
+    if (isSkipped(control, value, path)) return [field, remainderOf(control, value)] as const;
     if (!Array.isArray(value)) return [field, value] as const;
     const entries = value.map((rule: unknown, index) =>
       isSkipped(control, rule, itemPath(path, index)) ? detectMode?.skippedEntry : rule,
@@ -53,7 +52,7 @@ export function skipInvalidRules<P extends Policy>(policy: P, problems: readonly
   };
 }
 
-/** Whether the path is in the entry that holds the position of a skipped rule in its list. Such an entry is not checked. */
+/** In a list, a placeholder replaces each skipped rule. Whether the path is in a placeholder, which is not checked. */
 export function isSkippedEntry({ skippedRules = [] }: Policy, path: string): boolean {
   const rule = rulePathOf(path);
   return rule.endsWith(']') && skippedRules.some((skipped) => rulePathOf(skipped.path) === rule);
@@ -62,9 +61,7 @@ export function isSkippedEntry({ skippedRules = [] }: Policy, path: string): boo
 /** The spec without the fields that neither refuse nor change a request. */
 export function withoutDetectMode(spec: object): Readonly<Record<string, unknown>> {
   const detecting = controlFieldsOf(spec)
-    .filter(
-      ([control, value]) => onlyDetects(control, value) && !control.detectMode?.remainder?.(recordOf(value)),
-    )
+    .filter(([control, value]) => onlyDetects(control, value) && !remainderOf(control, value))
     .map(([{ field }]) => field);
   return Object.fromEntries(Object.entries(spec).filter(([field]) => !detecting.includes(field)));
 }
@@ -79,19 +76,23 @@ export function detectingRules(policy: Policy): readonly string[] {
   return [...new Set([...written, ...(policy.skippedRules ?? []).map(({ path }) => rulePathOf(path))])];
 }
 
-/** @param value a rule, or a list of rules */
-function onlyDetects({ detectMode }: PolicyField, value: unknown): boolean {
+/**
+ * The mode of a rule says nothing about fields that were indented into it by mistake.
+ *
+ * @param value a rule, or a list of rules
+ */
+function onlyDetects({ field, detectMode }: PolicyField, value: unknown): boolean {
   const rules: readonly unknown[] = Array.isArray(value) ? value : [value];
   const isDetecting = (rule: Rule): boolean =>
-    rule['mode'] === 'detect' && detectMode?.mayRefuse?.(rule) !== true && !hasNestedControl(rule);
+    rule['mode'] === 'detect' &&
+    !hasMisplacedField(field, rule) &&
+    detectMode?.mayRefuse?.(withIntendedKeys(field, rule)) !== true;
   return (
     detectMode !== undefined && rules.length > 0 && rules.every((rule) => isRecord(rule) && isDetecting(rule))
   );
 }
 
-/** A login that is indented too far becomes a field of the rule above it, and must not be skipped with that rule. */
-function hasNestedControl(rule: Rule): boolean {
-  return someField(rule, (field) =>
-    ACCESS_CONTROL_FIELDS.some((one) => one.toLowerCase() === field.toLowerCase()),
-  );
+function remainderOf({ field, detectMode }: PolicyField, value: unknown): object | undefined {
+  const [rule]: readonly unknown[] = [value].flat();
+  return detectMode?.remainder?.(withIntendedKeys(field, recordOf(rule)));
 }
