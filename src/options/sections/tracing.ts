@@ -37,7 +37,7 @@ const tracerSection = section(
     endpoint: value(readEndpoint, {
       default: 'http://localhost:4318',
       meaning:
-        "The collector's URL. The path defaults to `/v1/traces`. If it ends in that or in `/v1/logs`, spans go to the former and log records to the latter.",
+        "The collector's URL. The path defaults to `/v1/traces`. If it ends in `/v1/traces` or `/v1/logs`, the gateway uses both, for spans and for log records.",
     }),
     service_name: value(readName, { default: 'trickster', meaning: 'The `service.name` of the spans.' }),
     timeout: value(readTimeLimit, { default: '10s', meaning: 'The timeout for exporting a batch.' }),
