@@ -21,6 +21,7 @@ export interface FileProblem extends Partial<Pick<ProblemRecord, 'id' | 'field' 
   readonly template?: 'file' | 'value';
   /** The document is encrypted or is no mapping, and nothing shows that it is a manifest. */
   readonly mayBeOfOtherProgram?: true;
+  readonly isEncrypted?: true;
   /** Another definition of the same object applies instead of this one. */
   readonly isDuplicate?: true;
 }

@@ -23,6 +23,8 @@ export interface ParsedDocument {
    * Returns the line, starting at 1 within the document, of the field at a path or of its nearest existing ancestor.
    */
   readonly lineOf: (path: string) => number;
+  /** The word at a path, if it is one such as `no` that was read as a boolean. */
+  readonly wordAt: (path: string) => string | undefined;
 }
 
 /** kubectl also reads these words of YAML 1.1 as booleans. The core schema has `true` and `false`. */
@@ -39,15 +41,20 @@ const BOOLEAN_WORDS: ScalarTag = {
  */
 const OPTIONS = { merge: true, stringKeys: true, prettyErrors: false, logLevel: 'error' } as const;
 
-/** Reads the YAML (or JSON) documents in a text. Documents without content are left out. */
-export function parseDocuments(text: string): readonly ParsedDocument[] {
-  const { documents, lines } = parseTree(text);
+/**
+ * Reads the YAML (or JSON) documents in a text. Documents without content are left out.
+ *
+ * @param customTags by default what kubectl adds to the core schema.
+ */
+export function parseDocuments(text: string, customTags?: ScalarTag[]): readonly ParsedDocument[] {
+  const { documents, lines } = parseTree(text, customTags);
   const mistake = findInvisibleMistake(text, documents);
-  if (mistake) return [{ value: undefined, errors: [mistake], lineOf: () => mistake.line }];
+  if (mistake)
+    return [{ value: undefined, errors: [mistake], lineOf: () => mistake.line, wordAt: () => undefined }];
   const locations = new Locations(text);
   return documents.map((document, index) => ({
     ...contentOf(document, lines),
-    lineOf: locations.ofDocument(index),
+    ...locations.ofDocument(index),
   }));
 }
 
@@ -57,9 +64,9 @@ interface Tree {
   readonly lines: LineCounter;
 }
 
-function parseTree(text: string): Tree {
+function parseTree(text: string, customTags = [BOOLEAN_WORDS]): Tree {
   const lines = new LineCounter();
-  const documents = parseAllDocuments(text, { ...OPTIONS, customTags: [BOOLEAN_WORDS], lineCounter: lines });
+  const documents = parseAllDocuments(text, { ...OPTIONS, customTags, lineCounter: lines });
   if (!Array.isArray(documents)) return { documents: [], lines };
   const present = documents.filter(({ contents, errors }) => !isEmpty(contents) || errors.length > 0);
   return { documents: present, lines };
@@ -79,8 +86,14 @@ class Locations {
   }
 
   /** The closure refers only to this object. A closure created where the tree is in scope would keep the tree alive. */
-  ofDocument(index: number): (path: string) => number {
-    return (path) => this.#lineOf(index, path);
+  ofDocument(index: number): Pick<ParsedDocument, 'lineOf' | 'wordAt'> {
+    return { lineOf: (path) => this.#lineOf(index, path), wordAt: (path) => this.#wordAt(index, path) };
+  }
+
+  #wordAt(index: number, path: string): string | undefined {
+    const node = this.#remember().documents[index]?.getIn(segmentsOf(path), true);
+    const word = isScalar(node) && typeof node.value === 'boolean' ? node.source : undefined;
+    return BOOLEAN_WORDS.test?.test(word ?? '') ? word : undefined;
   }
 
   #lineOf(index: number, path: string): number {

@@ -9,6 +9,7 @@ import { type FieldProblem, itemPath } from '../apis/validation/field-problem.js
 import { textAt } from '../kube/client/json.js';
 import { type FileProblem, problemNameOf } from './file-problem.js';
 import { identify, NO_OBJECT, type RawObject } from './identify.js';
+import { UNQUOTED_WORD, type WordsAsText, wordsAsText } from './boolean-words.js';
 import { parseWithoutInvalidRules } from './invalid-rules.js';
 import { isUnmarkedUtf16 } from './invisible-mistakes.js';
 import { type ParsedDocument, parseDocuments, segmentsOf } from './parse-document.js';
@@ -65,7 +66,7 @@ export function readDocument(
   const builder = new ReadingBuilder(keeps, namespace);
   const encryption = ENCRYPTIONS.find(({ header }) => text.startsWith(header));
   if (encryption) {
-    builder.encrypted(encryption.program);
+    builder.encrypted(encryption);
     return builder.finished();
   }
   const mayRestrict = (): boolean => isUnmarkedUtf16(text) || textMayRestrict(text);
@@ -78,9 +79,10 @@ export function readDocument(
   return builder.finished();
 }
 
+/** A repository that was not unlocked may hide a policy. Ansible decrypts the files that it deploys. */
 const ENCRYPTIONS = [
-  { program: 'git-crypt', header: '\0GITCRYPT' },
-  { program: 'Ansible Vault', header: '$ANSIBLE_VAULT;' },
+  { program: 'git-crypt', header: '\0GITCRYPT', mayRestrict: true },
+  { program: 'Ansible Vault', header: '$ANSIBLE_VAULT;', mayRestrict: false },
 ] as const;
 
 /** Shared by nearly all documents, of which there are as many as objects. */
@@ -116,8 +118,7 @@ class ReadingBuilder {
       if (isMeant(problem)) this.problems[index] = { ...problem, mayRestrict: true };
   }
 
-  /** The file may be a policy that was not decrypted. */
-  encrypted(program: string): void {
+  encrypted({ program, mayRestrict }: (typeof ENCRYPTIONS)[number]): void {
     this.unclear = true;
     const message = `is encrypted with ${program}`;
     const fix = 'Decrypt the file, or move it out of the directory.';
@@ -127,16 +128,25 @@ class ReadingBuilder {
       path: '',
       message,
       fix,
-      mayRestrict: true,
+      ...(mayRestrict && { mayRestrict }),
       mayBeOfOtherProgram: true,
+      isEncrypted: true,
     });
   }
 
-  /** A stray `-` turns a manifest into a list, and lost colons turn it into text. */
+  unquoted({ raw, paths }: WordsAsText, lineOf: Source['lineOf']): void {
+    const about = { severity: 'warning', object: namesOf(raw), message: UNQUOTED_WORD } as const;
+    this.problems.push(
+      ...paths.map((path) => ({ ...about, line: lineOf(path), path: shownPath(raw, path) })),
+    );
+  }
+
+  /** A stray `-` before the first or each key turns a manifest into a list, and lost colons turn it into text. */
   notMapping(text: string, { value, lineOf }: ParsedDocument): void {
     const isList = Array.isArray(value);
+    const items = recordsOf(value);
     const isManifest = isList
-      ? recordsOf(value).some(isOfRelevantKind)
+      ? [...items, Object.fromEntries(items.flatMap((item) => Object.entries(item)))].some(isOfRelevantKind)
       : /\bapiVersion\b/.test(text) || textMayRestrict(text);
     const at = { line: lineOf(''), path: '' };
     if (isList && !isManifest) {
@@ -186,7 +196,7 @@ export function skippedText(cause: string): string {
 
 /** Whether the gateway would serve an object, or fail closed because of it. */
 function isOfRelevantKind(raw: RawObject): boolean {
-  if (typeof raw['apiVersion'] !== 'string') return false;
+  if (typeof raw['apiVersion'] !== 'string') return 'kind' in raw && 'spec' in raw;
   return !('foreign' in identify(raw)) || readForeignPolicy(raw)?.restriction !== undefined;
 }
 
@@ -200,7 +210,7 @@ function isOtherFormat(text: string): boolean {
 const LOST = '\uFFFD';
 
 function readDocumentValue(text: string, document: ParsedDocument, builder: ReadingBuilder): void {
-  const { value, lineOf } = document;
+  const { value } = document;
   if (!isRecord(value)) builder.notMapping(text, document);
   else if (
     text.includes(LOST) &&
@@ -215,16 +225,15 @@ function readDocumentValue(text: string, document: ParsedDocument, builder: Read
       path: '',
       message: 'has characters that are not UTF-8: save the file as UTF-8',
     });
-  } else readValue(value, '', lineOf, builder);
+  } else readValue(value, '', document, builder);
 }
 
+type Source = Pick<ParsedDocument, 'lineOf' | 'wordAt'>;
+
 /** `prefix` is the path of the value in its document, which is not empty for elements of a List. */
-function readValue(
-  value: unknown,
-  prefix: string,
-  lineInDocument: ParsedDocument['lineOf'],
-  builder: ReadingBuilder,
-): void {
+function readValue(value: unknown, prefix: string, document: ParsedDocument, builder: ReadingBuilder): void {
+  // An object keeps this function, so it must not refer to the document's value.
+  const { lineOf: lineInDocument, wordAt } = document;
   const lineOf = (path: string): number => lineInDocument(join(prefix, path));
   if (!isRecord(value)) {
     builder.unclear = true;
@@ -234,10 +243,11 @@ function readValue(
   const items = itemsOf(value);
   if (items) {
     for (const [index, item] of items.entries())
-      readValue(item, join(prefix, itemPath('items', index)), lineInDocument, builder);
+      readValue(item, join(prefix, itemPath('items', index)), document, builder);
     return;
   }
-  readObject(inNamespace(value, builder.namespace), lineOf, builder);
+  const source = { lineOf, wordAt: (path: string) => wordAt(join(prefix, path)) };
+  readObject(inNamespace(value, builder.namespace), source, builder);
 }
 
 /** Sets the namespace for every kind. `completed` removes it from cluster-scoped objects. */
@@ -256,7 +266,8 @@ export function itemsOf({ kind, apiVersion, items: listed }: RawObject): readonl
   return items.map((item) => (isRecord(item) ? { ...each, ...item } : item));
 }
 
-function readObject(raw: RawObject, lineOf: (path: string) => number, builder: ReadingBuilder): void {
+function readObject(raw: RawObject, source: Source, builder: ReadingBuilder): void {
+  const { lineOf } = source;
   const identity = identify(raw, objectRestricts);
   const names = namesOf(raw);
   const report = ({ path, message }: FieldProblem, standIn?: AnyObject): void => {
@@ -294,7 +305,7 @@ function readObject(raw: RawObject, lineOf: (path: string) => number, builder: R
     return;
   }
   if ('problem' in identity) {
-    for (const description of identity.meant) addFaulty(names, description, builder);
+    addFaulty(names, identity.meant, builder);
     report(identity.problem);
     markLost(identity.meant);
     return;
@@ -304,13 +315,19 @@ function readObject(raw: RawObject, lineOf: (path: string) => number, builder: R
   const origin = { lineOf, ...namespaceFlagOf(names, description) };
   const parsed = parseObject(description.kind, whole, 'strict');
   if ('problems' in parsed) {
+    const words = wordsAsText(raw, parsed.problems, source.wordAt);
+    if (words) {
+      builder.unquoted(words, lineOf);
+      readObject(words.raw, source, builder);
+      return;
+    }
     const rest = parseWithoutInvalidRules(whole, parsed.problems);
     if (rest) {
       for (const problem of rest.skippedRules) report(problem, rest.object);
       accept(raw, { key: keyOf(rest.object), object: rest.object, ...origin }, builder);
       return;
     }
-    addFaulty(names, description, builder);
+    addFaulty(names, [description], builder);
     const object = closingPolicy(whole, parsed.problems);
     for (const problem of parsed.problems) report(problem, object);
     if (object) builder.objects.push({ key: keyOf(object), object, standsIn: true, ...origin });
@@ -363,11 +380,12 @@ function keyOf(object: AnyObject): string {
 
 function addFaulty(
   { name, namespace }: ReturnType<typeof namesOf>,
-  { kind, namespaced }: KindDescription,
+  kinds: readonly KindDescription[],
   builder: ReadingBuilder,
 ): void {
-  if (name === undefined) builder.unclear = true;
-  else builder.faulty.add(objectKey(kind, namespaced ? (namespace ?? DEFAULT_NAMESPACE) : undefined, name));
+  for (const { kind, namespaced } of kinds)
+    if (name === undefined) builder.unclear = true;
+    else builder.faulty.add(objectKey(kind, namespaced ? (namespace ?? DEFAULT_NAMESPACE) : undefined, name));
 }
 
 /**

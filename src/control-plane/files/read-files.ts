@@ -51,12 +51,13 @@ function withoutOtherFormats(reading: FileReading): FileReading {
   const skipped = reading.problems.filter(({ mayBeOfOtherProgram }) => mayBeOfOtherProgram);
   if (skipped.length === 0) return reading;
   const others = reading.problems.filter(({ line }) => !skipped.some((one) => one.line === line));
-  const notes = skipped.map(({ file, line = 1, message }): FileProblem => ({
+  const notes = skipped.map(({ file, line = 1, message, isEncrypted }): FileProblem => ({
     severity: 'note',
     file,
     line,
     path: '',
     message: skippedText(message),
+    ...(isEncrypted && { isEncrypted }),
   }));
   return {
     ...reading,

@@ -93,7 +93,6 @@ function instead(value: unknown, shown: Shown): string {
 
 /** YAML reads `on`, `8080` and `1.0` as something other than text. */
 function quoteHint(node: SchemaNode, value: unknown): string {
-  if (value === false && constantsOf(node)?.includes('off')) return ' (put off in quotes)';
   const scalar = typeof value === 'number' || typeof value === 'boolean';
   // `10` is no duration in quotes either.
   const fits = node.pattern === undefined || new RegExp(node.pattern).test(String(value));

@@ -5,6 +5,7 @@ import { FileReader } from '../../../../src/control-plane/files/file-reader.js';
 import { foldFiles, NO_FILES } from '../../../../src/control-plane/files/fold-files.js';
 import { lostRestrictions } from '../../../../src/control-plane/files/lost-restrictions.js';
 import { parseDocuments } from '../../../../src/control-plane/files/parse-document.js';
+import { readDocument } from '../../../../src/control-plane/files/read-document.js';
 import { NEWEST } from '../../../../src/control-plane/files/tracked-object.js';
 import { printYaml } from '../../../../src/shared/formats/print-yaml.js';
 import { diffCommand } from '../../../../src/tools/cli/diff-command.js';
@@ -55,8 +56,31 @@ describe('files beside manifests', () => {
       expect(validateCommand([directory.write('other.yaml', content)]).exitCode).to.equal(1);
     });
 
+  it('makes diff inconclusive only if an encrypted file changes', () => {
+    const vault = ENCRYPTED['a file of Ansible Vault'];
+    const common = [
+      directory.write(
+        'class.yaml',
+        k8s.yamlOf([
+          k8s.gatewayClass(),
+          k8s.gateway('shop/gw', [{ name: 'http', port: 80, protocol: 'HTTP' }]),
+        ]),
+      ),
+    ];
+    const exitCodeFor = (content: string): number => {
+      directory.write('old/other.yaml', vault);
+      directory.write('new/other.yaml', content);
+      const failOn = ['unprotected'];
+      return diffCommand(`${directory.path}/old`, `${directory.path}/new`, { common, failOn }).exitCode;
+    };
+    expect([vault, `${vault}00\n`, ''].map(exitCodeFor)).to.deep.equal([0, 1, 1]);
+  });
+
   const RUINED = {
     'a policy that has become a list': printYaml([POLICY]),
+    'a policy with a dash before each key': printYaml(
+      Object.entries(POLICY).map((entry) => Object.fromEntries([entry])),
+    ),
     'a policy without its colons': printYaml(POLICY).replaceAll(':', ''),
   };
 
@@ -77,7 +101,10 @@ describe('files beside manifests', () => {
       expect(problems.map(({ severity }) => severity)).to.deep.equal(['error']);
     });
 
-  for (const [title, content] of Object.entries({ ...ENCRYPTED, ...RUINED }))
+  for (const [title, content] of Object.entries({
+    'a file of git-crypt': ENCRYPTED['a file of git-crypt'],
+    ...RUINED,
+  }))
     it(`keeps a gateway from starting with ${title}`, () => {
       directory.write('policy.yaml', content);
       const state = foldFiles(NO_FILES, new FileReader([directory.path]).read().files, NEWEST);
@@ -96,10 +123,39 @@ describe('the booleans of YAML 1.1', () => {
     expect(valueOf(`['no', "on", !!str yes, yEs, none]`)).to.deep.equal(['no', 'on', 'yes', 'yEs', 'none']);
   });
 
-  it('get a hint where the value off is meant', () => {
-    const policy = printYaml(k8s.cachePolicy('shop/cache', 'web', { collapse: { mode: 'off' } }));
-    const { text } = validateCommand(['-'], { standardInput: Buffer.from(policy.replace('"off"', 'off')) });
-    expect(text).to.contain('not false (put off in quotes)');
+  it('are text, with a warning, where a boolean is invalid', () => {
+    const header = {
+      type: 'RequestHeaderModifier',
+      requestHeaderModifier: { set: [{ name: 'a', value: 'no' }] },
+    };
+    const objects = [
+      k8s.cachePolicy('shop/cache', 'web', { collapse: { mode: 'off' } }),
+      k8s.manifest('TricksterTrafficPolicy', 'no/geo', {
+        targetRefs: [{ kind: 'HTTPRoute', name: 'on' }],
+        geoIP: { denyCountries: ['FR', 'NO'] },
+      }),
+      k8s.httpRoute('shop/web', 'gw', [{ filters: [header] }]),
+      {
+        apiVersion: 'v1',
+        kind: 'ConfigMap',
+        metadata: { name: 'app', labels: { 'a/b': 'y' } },
+        data: { DEBUG: 'off' },
+      },
+    ];
+    for (const object of [...objects, { apiVersion: 'v1', kind: 'List', items: objects }]) {
+      const quoted = printYaml(object);
+      const [expected, found] = [quoted, quoted.replaceAll(/"(off|no|NO|on|y)"/g, '$1')].map((text) =>
+        readDocument(text),
+      );
+      expect(found!.objects.map((one) => one.object))
+        .to.deep.equal(expected!.objects.map((one) => one.object))
+        .and.not.to.have.length(0);
+      expect(
+        new Set(found!.problems.map(({ severity, message }) => `${severity}: ${message}`)),
+      ).to.deep.equal(
+        new Set(['warning: is read as text here, but as a boolean by kubectl: put it in quotes']),
+      );
+    }
   });
 
   it('are quoted when they are printed as strings', () => {
