@@ -16,6 +16,7 @@ import { diffTranslations, type Version } from '../diff/diff-translations.js';
 import { type Diff, type Finding, FINDING_KINDS, type Inconclusive } from '../diff/finding.js';
 import { type DiffFormat, printDiff } from '../diff/print-diff.js';
 import { memoized } from '../diff/settings.js';
+import { encryptedChanges } from './encrypted-changes.js';
 import { EXIT } from './exit-codes.js';
 import { guessedTargets } from './guessed-namespaces.js';
 import { addMissingCertificates, addMissingResources } from './missing-resources.js';
@@ -62,9 +63,12 @@ export function diffCommand(oldPath: string, newPath: string, options: DiffOptio
   const after = overlay(shared.cluster, changed.cluster);
   const settings = loadOptions(options.config).options;
   const problems = skippedDocuments([shared, old, changed]);
+  const encrypted = encryptedChanges(old, changed);
   // A directory for `run --source` has all that its gateway knows.
-  if (options.standalone === true) return { ...diffClusters([before, after], settings, options), problems };
+  if (options.standalone === true)
+    return { ...diffClusters([before, after], settings, { ...options, notes: () => encrypted }), problems };
   const notes = [
+    ...encrypted,
     ...guessedTargetNotes([shared, old], before),
     ...guessedTargetNotes([shared, changed], after),
   ];
@@ -157,10 +161,12 @@ export function diffClusters(sides: Sides, settings: Options, options: DiffOptio
   ];
   // A directory for `run --source` has all that its gateway knows.
   const ofGrants = options.standalone === true ? [] : [...new Set(unknown)].map(unknownGrantsNote);
+  const unserved =
+    options.standalone === true ? [] : unservedChanges([old, changed], options.lacksSettings !== true);
   const notes = [
     ...(options.notes?.([old, changed]) ?? []),
     ...ofGrants,
-    ...(isNothingServed ? [NOTHING_SERVED] : unservedChanges([old, changed], options.lacksSettings !== true)),
+    ...(isNothingServed ? [NOTHING_SERVED] : unserved),
   ];
   const distinct = new Map(notes.map((note) => [`${note.subject} ${note.reason}`, note]));
   const reported = { findings, inconclusive: [...distinct.values(), ...diff.inconclusive] };

@@ -41,15 +41,12 @@ function doubtsOf(state: FilesState, withoutGrants: readonly string[]): readonly
   ];
 }
 
-/** The objects of `namespaces` are not served here, but a cluster may have their grants. */
 function withDoubts(
   explanation: Explanation,
   doubts: readonly string[],
-  namespaces: readonly string[],
+  isKnown: (problem: Problem) => boolean,
 ): Explanation {
   const sentences = doubts.map((doubt) => ` ${doubt}, and the result may differ.`).join('');
-  const isKnown = ({ id, subject }: Problem): boolean =>
-    id !== 'NotGranted' || !namespaces.includes(parseObjectKey(subject).namespace);
   const { problem, problems, answers } = explanation;
   return {
     ...explanation,
@@ -89,9 +86,15 @@ export async function explainFiles(
   const problems = findProblems(state, loaded, options.config, translate).filter(
     ({ severity }) => severity !== 'note',
   );
+  // A cluster may have the missing grants, and an assumed certificate has no real hostnames.
+  const assumesCertificates = cluster.Secret.size > state.cluster.Secret.size;
+  const isKnown = ({ id, subject }: Problem): boolean =>
+    id === 'NotGranted'
+      ? !unknown.includes(parseObjectKey(subject).namespace)
+      : id !== 'TLSSecret' || !assumesCertificates;
   return {
     text: printExplanation(
-      withDoubts(diagnosticsOfFiles(served).explain(request) ?? {}, doubtsOf(state, unknown), unknown),
+      withDoubts(diagnosticsOfFiles(served).explain(request) ?? {}, doubtsOf(state, unknown), isKnown),
       options.output,
       'not in these files',
     ),

@@ -98,7 +98,7 @@ export async function migrateCommand(
     paths.length === 0 && options.gateways !== true,
   );
   const files = paths.length === 0 ? undefined : readMigrationFiles(paths, options.standardInput);
-  const refusal = files && refuseGuessedTargets(files);
+  const refusal = files && options.report !== true ? refuseGuessedTargets(files) : undefined;
   if (refusal) return printGateways(refusal, options);
   if (options.gateways ?? (files !== undefined && hasOnlyGateways(files) && options.report !== true))
     return printGateways(

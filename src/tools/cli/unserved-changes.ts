@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ClusterSnapshot, ObjectMaps } from '../../control-plane/apis/cluster-snapshot.js';
 import { ROUTE_KINDS } from '../../control-plane/apis/gap-scope.js';
 import { lacksClass } from '../../control-plane/apis/ingress/ingress.js';
-import { KINDS } from '../../control-plane/apis/kinds.js';
+import { type Kind, KINDS } from '../../control-plane/apis/kinds.js';
 import type { KubernetesObject } from '../../control-plane/apis/meta.js';
 import { DEFAULT_NAMESPACE } from '../../control-plane/files/read-object.js';
 import { isCanary } from '../../control-plane/ingress/canaries.js';
@@ -20,6 +20,7 @@ import { describeObjectKey, isInNamespace, parseObjectKey } from '../../shared/f
 import { isRecord, recordOf, recordsOf } from '../../shared/util/is-record.js';
 import type { Version } from '../diff/diff-translations.js';
 import type { Inconclusive } from '../diff/finding.js';
+import { idleOwners } from './idle-listeners.js';
 import { isGenerated } from './missing-resources.js';
 import { dependsOnUnknownLabels, unknownLabelsText } from './unknown-labels.js';
 
@@ -50,7 +51,7 @@ export function unservedChanges(
           [id, other].some((one) => isInNamespace(one, DEFAULT_NAMESPACE)),
         );
   const isCompared = (id: string): boolean => sides.some((side) => side.isServed(id) || side.isForeign(id));
-  const carriesRequests = (id: string): boolean => sides.some((side) => !side.isIdle(id));
+  const idleOwnerOf = idleOwners(versions);
   // A generated Gateway has none of the real one's address, certificates and policies.
   const movesToGenerated = (id: string): boolean => {
     const [before = [], after = []] = sides.map((side) => side.ownersOf(id));
@@ -66,8 +67,11 @@ export function unservedChanges(
     const unserved = ids.find((one) => !isCompared(one));
     if (unserved !== undefined) return `${unserved === id ? 'it' : describeObjectKey(unserved)} ${UNSERVED}`;
     if (movesToGenerated(id)) return 'it attaches to another Gateway, which is not in the inputs';
-    const idle = isPolicy(id) ? ids.find((one) => !carriesRequests(one)) : undefined;
-    return idle === undefined ? undefined : `${describeObjectKey(idle)} has no routes in the inputs`;
+    const idle = idleOwnerOf(id);
+    return (
+      idle &&
+      `the affected listeners of ${describeObjectKey(idle)} have no route with a backend in the inputs`
+    );
   };
   const ids = versions.flatMap(({ cluster }) => idsOf(cluster, SERVED_KINDS));
   return [...new Set(ids)].flatMap((id) => {
@@ -88,6 +92,8 @@ class Attachments {
   readonly #routes: ReadonlySet<string>;
   /** The routes and Ingresses that use each backend. */
   readonly #users: ReadonlyMap<string, readonly { readonly user: string }[]>;
+  /** By namespace. */
+  readonly #grants: ReadonlyMap<string, readonly string[]>;
 
   constructor({ cluster, statuses, configuration }: Version, knowsControllers: boolean) {
     const maps: ObjectMaps = cluster;
@@ -96,6 +102,7 @@ class Attachments {
     this.objects = new Map(
       KINDS.flatMap(({ kind }) => [...maps[kind]].map(([key, one]) => [`${kind}/${key}`, one] as const)),
     );
+    this.#grants = Map.groupBy(idsOf(cluster, ['ReferenceGrant']), (id) => parseObjectKey(id).namespace);
     this.#statuses = new Map(
       [...statuses].map(({ object: { kind, namespace, name }, status }) => [
         namespace === '' ? `${kind}/${name}` : `${kind}/${namespace}/${name}`,
@@ -122,12 +129,21 @@ class Attachments {
     return recordsOf([parentRef, parentRefs, targetRefs].flat()).flatMap((ref) => idsNamedBy(ref, namespace));
   }
 
-  /** The objects that an object may refer to, at any depth of its spec or in an annotation. */
+  /** The objects that an object may refer to, at any depth of its spec or in an annotation, and the grants for them. */
   referencesOf(id: string): readonly string[] {
     const object = this.objects.get(id);
     const { namespace } = parseObjectKey(id);
     const inAnnotations = Object.values(object?.metadata.annotations ?? {}).map((name) => ({ name }));
-    return [...recordsIn(specOf(object)), ...inAnnotations].flatMap((ref) => idsNamedBy(ref, namespace));
+    const named = [...recordsIn(specOf(object)), ...inAnnotations].flatMap((ref) =>
+      idsNamedBy(ref, namespace),
+    );
+    const granting = named
+      .filter((one) => !one.startsWith('Gateway/'))
+      .map((one) => parseObjectKey(one).namespace);
+    return [
+      ...named,
+      ...granting.flatMap((other) => (other === namespace ? [] : (this.#grants.get(other) ?? []))),
+    ];
   }
 
   isServed(id: string): boolean {
@@ -155,18 +171,6 @@ class Attachments {
       return this.#knowsControllers && !lacksClass(ingress, IngressClass) && !this.#statuses.has(id);
     const owners = isBackend(id) ? this.#usersOf(id) : this.ownersOf(id);
     return owners.length > 0 && owners.every((owner) => this.#isForeignOwner(owner, id));
-  }
-
-  /** Whether a Gateway or ListenerSet has no route, or does not exist. */
-  isIdle(id: string): boolean {
-    if (!/^(?:Gateway|ListenerSet)\//.test(id)) return false;
-    if (this.isForeign(id)) return false;
-    return ![...this.#statuses].some(
-      ([parent, status]) =>
-        'listeners' in status &&
-        (parent === id || this.ownersOf(parent).includes(id)) &&
-        status.listeners.some(({ attachedRoutes }) => attachedRoutes > 0),
-    );
   }
 
   hasUnknownLabels(id: string): boolean {
@@ -203,7 +207,7 @@ function keyIn(id: string): string {
   return id.slice(id.indexOf('/') + 1);
 }
 
-function idsOf(cluster: ClusterSnapshot, kinds: readonly (typeof SERVED_KINDS)[number][]): readonly string[] {
+function idsOf(cluster: ClusterSnapshot, kinds: readonly Kind[]): readonly string[] {
   return kinds.flatMap((kind) => [...cluster[kind].keys()].map((key) => `${kind}/${key}`));
 }
 

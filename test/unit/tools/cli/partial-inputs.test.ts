@@ -71,6 +71,55 @@ describe('commands with a part of a cluster', () => {
       expectFailure(diff([...PLATFORM, SERVICE, route()], [policy], []), 'UNPROTECTED');
     });
 
+    describe('with a Gateway whose only route is the redirect to HTTPS', () => {
+      const https = { ...listener({ from: 'All' }), name: 'https', port: 443, protocol: 'HTTPS' };
+      const edge = (certificate: string): k8s.Manifest =>
+        k8s.gateway('infra/edge', [
+          listener({ from: 'All' }),
+          { ...https, tls: { certificateRefs: [{ name: certificate }] } },
+        ]);
+      const redirect = k8s.httpRoute('infra/redirect', { name: 'edge', sectionName: 'http' }, [
+        { filters: [{ type: 'RequestRedirect', requestRedirect: { scheme: 'https' } }] },
+      ]);
+      const common = [k8s.gatewayClass(), redirect];
+      const policy = (target: object): k8s.Manifest =>
+        k8s.manifest('TricksterTrafficPolicy', 'infra/office', { ...target, ...OFFICE });
+      const whole = policy({ targetRefs: [{ kind: 'Gateway', name: 'edge' }] });
+      const IDLE = 'the affected listeners of Gateway infra/edge have no route with a backend';
+
+      it('is inconclusive if a listener changes', () => {
+        expectFailure(diff(common, [edge('wild')], [edge('wlid')]), IDLE);
+      });
+
+      it('is inconclusive if a policy is deleted, however it names its target', () => {
+        for (const deleted of [
+          whole,
+          policy({ targetRefs: [{ kind: 'Gateway', name: 'edge', sectionName: 'https' }] }),
+          policy({ targetSelectors: [{ kind: 'Gateway' }] }),
+        ])
+          expectFailure(diff([...common, edge('wild')], [deleted], []), IDLE);
+      });
+
+      it('passes a new Gateway with its policy', () => {
+        const { text } = diff([k8s.gatewayClass()], [], [edge('wild'), whole]);
+        expect(text).not.to.contain('INCONCLUSIVE');
+      });
+    });
+
+    it('is inconclusive if the ReferenceGrant of an unserved route is deleted', () => {
+      const rules = [{ backendRefs: [{ name: 'web', namespace: 'data', port: 80 }] }];
+      const grant = k8s.manifest('ReferenceGrant', 'data/shop', {
+        from: [{ group: 'gateway.networking.k8s.io', kind: 'HTTPRoute', namespace: 'shop' }],
+        to: [{ group: '', kind: 'Service' }],
+      });
+      const common = [...PLATFORM, k8s.httpRoute('shop/web', 'gone', rules)];
+      expectFailure(diff(common, [grant], []), 'the change of ReferenceGrant data/shop');
+    });
+
+    it('passes the deletion of a stale policy in a standalone directory', () => {
+      expect(diff([...PLATFORM, k8s.addressPool()], [POLICY], [], { standalone: true }).exitCode).to.equal(0);
+    });
+
     it('is inconclusive if a served route gains a parent that is missing', () => {
       const both = k8s.httpRoute('shop/web', EDGE, [k8s.ruleTo('web')], {
         hostnames: ['shop.test'],
