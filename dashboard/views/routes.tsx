@@ -89,14 +89,10 @@ export function RouteList({
   const routes = useMemo(() => listed(served ?? []), [served]);
   const search = query.get('search')?.trim() ?? '';
   const url = pastedUrl(search);
-  const explained = useExplanation(url && search, version);
+  const { shown, explained, ids: selected, isSearching } = useUrlSearch(search, version);
   // A host without a scheme and a path also stands for all routes that name it.
-  const found = url && [
-    ...new Set([
-      ...routesOf(explained.data),
-      ...(search.includes('/') ? [] : withText(routes, url.hostname)),
-    ]),
-  ];
+  const texts = url && !search.includes('/') ? [search, url.hostname] : [];
+  const found = url && [...new Set([...selected, ...texts.flatMap((text) => withText(routes, text))])];
   return (
     <>
       <Failure error={error} />
@@ -111,10 +107,10 @@ export function RouteList({
           query={query}
           searchHint="A URL, or text in the list"
           found={found}
-          isSearching={url !== undefined && explained.freshness === 'starting'}
+          isSearching={isSearching}
         >
           <Failure error={explained.error} />
-          {explained.data && <Outcome explanation={explained.data} url={search} />}
+          {explained.data && <Outcome explanation={explained.data} url={shown} />}
           {search.startsWith('/') && (
             <p class="muted">To find the route that serves a path, enter the whole URL.</p>
           )}
@@ -122,6 +118,20 @@ export function RouteList({
       )}
     </>
   );
+}
+
+/** Without a scheme, the text stands for both. The result for HTTPS is shown if a route serves it. */
+function useUrlSearch(search: string, version: string) {
+  const url = pastedUrl(search) && search;
+  const secureUrl = url?.includes('://') === false ? `https://${url}` : undefined;
+  const typed = useExplanation(url, version);
+  const secure = useExplanation(secureUrl, version);
+  const isServed = secure.data?.answers?.some(({ routeId }) => routeId !== undefined) === true;
+  return {
+    ...(isServed ? { shown: `https://${search}`, explained: secure } : { shown: search, explained: typed }),
+    ids: [...(isServed ? routesOf(secure.data) : []), ...routesOf(typed.data)],
+    isSearching: url !== undefined && [typed, secure].some(({ freshness }) => freshness === 'starting'),
+  };
 }
 
 /** The routes that get the request, and then those of its host whose problems may be the reason for the result. */

@@ -83,6 +83,16 @@ async function checkRoutes({ page, gateway, check, open, screenshot }: Session):
     await shows(page, 'tbody tr:first-child', 'default/shop');
     await screenshot('routes-host');
   });
+  await check(
+    'route search without a scheme finds the route for HTTPS, and a wildcard finds its route',
+    async () => {
+      await page.getByLabel('Search').fill('a.wild.localhost/page');
+      await shows(page, OUTCOME, 'GET https://a.wild.localhost/page');
+      await shows(page, 'tbody tr:first-child', 'default/secure');
+      await page.getByLabel('Search').fill('*.tenants.localhost');
+      await shows(page, 'tbody', 'default/tenants');
+    },
+  );
   await check('explain takes a URL without its port, and names a rejected route of the host', async () => {
     await open('explain?url=http://refused.localhost/');
     await shows(page, OUTCOME, 'default/shop', `the result for port ${http}`);

@@ -14,6 +14,7 @@ import {
   chainValidity,
   validityProblem,
 } from '../../shared/formats/tls/chain-validity.js';
+import { dnsNames } from '../../shared/formats/tls/certificates.js';
 import { messageOf } from '../../shared/util/errors.js';
 import { formatIp, type IpRange, parseIp, parseIpRange } from '../../shared/formats/network/ip-range.js';
 import {
@@ -111,11 +112,6 @@ function expiryWarning(validity: ChainValidity, now: number): { readonly warning
   if (problem?.state !== 'expired') return {};
   const { issuer, text } = problem;
   return { warning: issuer === undefined ? text : `the CA certificate ${issuer} in the chain ${text}` };
-}
-
-function dnsNames(leaf: X509Certificate): string[] {
-  const names = (leaf.subjectAltName ?? '').split(', ');
-  return names.flatMap((name) => (name.startsWith('DNS:') ? [name.slice('DNS:'.length).toLowerCase()] : []));
 }
 
 function checkCaBundle(pem: string): CaBundleCheck {

@@ -92,7 +92,9 @@ export class Diagnostics {
       ...general,
       ...this.#backendProblems(served),
       ...this.#failoverProblems(served),
-      ...served.configuration.certificates.flatMap((one) => certificateProblem(one, now()) ?? []),
+      ...served.configuration.certificates.flatMap(
+        (one) => certificateProblem(one, now(), served.configuration) ?? [],
+      ),
       ...ofObjects,
       ...literalPatterns(served.configuration),
       ...this.#refusalProblems(served, ofObjects),
@@ -209,7 +211,7 @@ export class Diagnostics {
     return { ...explained, answers };
   }
 
-  /** Another route gets the requests of one that is not served, which is easily taken for the intended result. */
+  /** The problems of routes that are not served. They explain why another route gets the request. */
   #ofUnserved(served: Served, problems: readonly Problem[]): readonly Problem[] {
     if (problems.length === 0) return [];
     const unserved = new Set(this.#ofObjects(served).summaries.map(({ id }) => id));

@@ -30,12 +30,12 @@ import type {
 } from '../management/api/routes.js';
 import { certificateProblem } from '../management/certificate-problem.js';
 import { type ExplainedRequest, portOf } from '../management/explained-request.js';
+import { presentedCertificates } from '../management/presented-certificates.js';
 import { clientVerdicts } from './explain-client.js';
 import { grantOfUnmatched, grantSentence } from './explain-grant.js';
 import { explainSharing } from './explain-sharing.js';
 import { matchSentences, responseSentences } from './explain-summary.js';
 import { routeId } from './object-ids.js';
-import { presentedCertificates } from './presented-certificates.js';
 import { listenerViews } from './route-index.js';
 
 interface ExplainSources {
@@ -106,15 +106,16 @@ export function explainRequest(
   };
 }
 
-/** Prefers a matching route that names the host, then any matching route, and then the lowest port. */
+/** Prefers a port whose routes name the host, then a matching route, and then the lowest port. */
 function servingPort(
   { virtualHosts }: ProxyConfiguration,
   listeners: readonly Listener[],
   resultOn: (listener: Listener) => Answer | RequestFault,
 ): number {
   const rankOf = (result: Answer | RequestFault): number => {
-    if (typeof result === 'string' || result.routeId === undefined) return 0;
-    return virtualHosts.find(({ key }) => key === result.virtualHost)?.hostname === '' ? 1 : 2;
+    if (typeof result === 'string') return 0;
+    const namesHost = virtualHosts.some(({ key, hostname }) => key === result.virtualHost && hostname !== '');
+    return (namesHost ? 2 : 0) + (result.routeId === undefined ? 0 : 1);
   };
   const ranked = listeners.map((one) => ({ port: one.publicPort ?? one.port, rank: rankOf(resultOn(one)) }));
   const best = Math.max(...ranked.map(({ rank }) => rank));
@@ -129,12 +130,12 @@ function answerOn(engine: DryRun, subject: Subject): Answer | RequestFault {
   const answer = handshakeAnswer(listener, server, sni) ?? httpAnswer(engine, subject, sni);
   const presented = presentedCertificates(configuration, server, sni ?? '');
   if (typeof answer === 'string' || presented.length === 0) return answer;
-  const problems = presented.flatMap((one) => certificateProblem(one, nowMs) ?? []);
+  const problems = presented.flatMap((one) => certificateProblem(one, nowMs, configuration) ?? []);
   const isInvalid = problems.some(({ severity }) => severity === 'error');
   return {
     ...answer,
     ...(isInvalid && {
-      summary: `${answer.summary} The certificate is not valid, so clients will reject the connection.`,
+      summary: `${answer.summary} The certificate is not valid, so clients may reject the connection.`,
     }),
     certificates: presented.map(({ key }) => key),
     ...(problems.length > 0 && { problems }),

@@ -22,7 +22,13 @@ export function certificateInventory(
   const users = usersOf(configuration);
   const bySecret = ingressesBySecret(configuration, [...ingresses]);
   return configuration.certificates
-    .flatMap((certificate) => describe(certificate, users.get(certificate.key) ?? new Set(), nowMs))
+    .flatMap((certificate) =>
+      describe(
+        certificate,
+        users.get(certificate.key) ?? new Set(),
+        certificateProblem(certificate, nowMs, configuration),
+      ),
+    )
     .map((entry) => {
       const ids = bySecret.get(entry.secret);
       return ids ? { ...entry, ingresses: [...ids].sort() } : entry;
@@ -53,13 +59,12 @@ function ingressesBySecret(
 function describe(
   certificate: Certificate,
   users: ReadonlySet<string>,
-  nowMs: number,
+  problem: InventoryEntry['problem'],
 ): readonly InventoryEntry[] {
   const validity = validityOf(certificate);
   if (!validity) return [];
   const { key, chain } = certificate;
   const leaf = new X509Certificate(chain);
-  const problem = certificateProblem(certificate, nowMs);
   return [
     {
       secret: key.replace(/^Secret\//, ''),

@@ -112,7 +112,7 @@ export class NamespaceView {
           : `No route in namespace ${this.#namespace} matches the request.${this.#missingGrant(answers)}`,
         answers.flatMap((answer) => answer.problems ?? []),
       );
-    // The routes of other namespaces must not select another port, because the answers are compared by their position.
+    // Both explanations must be for the same port, because their answers are compared in pairs.
     const url = new URL(asked.url);
     url.port = String(request?.assumedPort ?? url.port);
     const actual = this.#all.diagnostics.explain({ ...limited, url })?.answers ?? [];

@@ -36,9 +36,13 @@ describe('what the management port says about listeners and their certificates',
         k8s.tlsSecret('shop/old', root.server(['renewed.test'], past)),
         k8s.tlsSecret('shop/new', root.server(['renewed.test'], { notAfter: inDays(90) })),
         k8s.tlsSecret('shop/expired', root.server(['expired.test'], past)),
+        k8s.tlsSecret(
+          'shop/next',
+          root.server(['renewed.test'], { notBefore: inDays(30), notAfter: inDays(120) }),
+        ),
         k8s.gateway('shop/gw', [
           { name: 'http', port: http, protocol: 'HTTP' },
-          listener(https, ['old', 'new', 'expired']),
+          listener(https, ['old', 'new', 'next', 'expired']),
           listener(https, ['chained'], 'chained.test'),
         ]),
         k8s.httpRoute('shop/web', 'gw', [k8s.ruleTo('web')], {
@@ -72,6 +76,11 @@ describe('what the management port says about listeners and their certificates',
     expect(renewed.certificates).to.deep.equal(['Secret/shop/new']);
     expect(renewed.summary).not.to.include('not valid');
     expect((await answerOf('https://expired.test/')).summary).to.include('The certificate is not valid');
+  });
+
+  it('does not report a successor that is not valid yet, while another certificate is presented', async () => {
+    const subjects = (await get<Overview>('overview')).problems.map(({ subject }) => subject);
+    expect(subjects).to.include('Secret/shop/expired').and.not.to.include('Secret/shop/next');
   });
 
   it('warns only of a hostname that the listener of its handshake does not cover', async () => {

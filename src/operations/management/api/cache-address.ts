@@ -16,7 +16,7 @@ export interface AddressQueries {
 
 /**
  * The cache key has the port only if the client's Host header has it, which a URL does not tell. If nothing is known for
- * the URL as it is written, this also reports the other form.
+ * the URL as it is written, this reports the other form, provided that it reaches the same listener and route.
  */
 export async function lookUpAddress(url: string, queries: AddressQueries): Promise<readonly string[]> {
   const report = await queries.report(url);
@@ -25,11 +25,20 @@ export async function lookUpAddress(url: string, queries: AddressQueries): Promi
   other.port = String(explanation.request?.assumedPort ?? '');
   const isWorthAsking = !isKnown(report) && explanation.answers && other.port !== new URL(url).port;
   const ofOther = isWorthAsking ? await queries.report(other.href) : undefined;
-  if (!ofOther || !isKnown(ofOther)) return addressLines(report, explanation, Date.now());
+  if (
+    !ofOther ||
+    !isKnown(ofOther) ||
+    targetOf(await queries.explanation(other.href)) !== targetOf(explanation)
+  )
+    return addressLines(report, explanation, Date.now());
   return [
     `Clients request this URL with "Host: ${other.host}". The port is part of the cache key, so this is the result for ${other.href}`,
     ...addressLines(ofOther, explanation, Date.now()),
   ];
+}
+
+function targetOf({ answers = [] }: Explanation): string {
+  return JSON.stringify(answers.map(({ entrances, routeId }) => [entrances, routeId]));
 }
 
 function isKnown({ stored, series, last }: AddressReport): boolean {
@@ -100,10 +109,14 @@ function reasonsOf({ problem, answers = [] }: Explanation, wasRequested: boolean
     ];
   }
   const obstacles = [...new Set(answers.flatMap(obstaclesOf))];
-  if (wasRequested || obstacles.length > 0) return obstacles;
+  if (wasRequested) return obstacles;
   const refusals = backends.flatMap(({ nothingStored }) => nothingStored ?? []);
-  return refusals.length > 0
-    ? refusals.map((refusal) => `No response of this backend has been cached: ${refusal}`)
+  const reasons = [
+    ...obstacles,
+    ...refusals.map((refusal) => `No response of this backend has been cached: ${refusal}`),
+  ];
+  return reasons.length > 0
+    ? reasons
     : ['The URL has not been requested recently, its backend did not respond, or it was purged or evicted.'];
 }
 

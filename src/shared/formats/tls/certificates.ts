@@ -24,3 +24,8 @@ export function isSelfSigned(certificate: X509Certificate): boolean {
     (certificate.ca || certificate.verify(certificate.publicKey))
   );
 }
+
+export function dnsNames(leaf: X509Certificate): string[] {
+  const names = (leaf.subjectAltName ?? '').split(', ');
+  return names.flatMap((name) => (name.startsWith('DNS:') ? [name.slice('DNS:'.length).toLowerCase()] : []));
+}

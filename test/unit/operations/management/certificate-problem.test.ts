@@ -7,7 +7,9 @@ import { selfSigned } from '../../../support/certificates.js';
 describe('the problem of a certificate with one day left', () => {
   const { certificate: chain, privateKey } = selfSigned(['a.test']);
   const problemOf = (key: string, nowMs = Date.now()) =>
-    certificateProblem({ key, chain, privateKey: new SecretBytes(privateKey) }, nowMs);
+    certificateProblem({ key, chain, privateKey: new SecretBytes(privateKey) }, nowMs, {
+      listeners: [],
+    } as never);
 
   it('is a warning for a Secret', () => {
     expect(problemOf('Secret/shop/tls')).to.include({ severity: 'warning', subject: 'Secret/shop/tls' });

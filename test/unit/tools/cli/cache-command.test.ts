@@ -184,6 +184,17 @@ size  uses   age  hottest
       expect((await lookUpAddress(requested, queries))[0]).to.equal('Not cached.');
     });
 
+  it("does not report the object of another port's route", async () => {
+    const last = { said: 'fwd=uri-miss; detail=private', atMs: NOW };
+    const queries = {
+      report: (url: string) =>
+        Promise.resolve<AddressReport>({ stored: [], ...(!url.includes('8480') && { last }) }),
+      explanation: (url: string) =>
+        Promise.resolve(url.includes('8480') ? explained({ routeId: 'HTTPRoute/a/admin' }) : cached),
+    };
+    expect((await lookUpAddress('http://a.test:8480/x', queries)).join(' ')).not.to.include('private');
+  });
+
   it('reports why nothing is stored', () => {
     const requests = {
       stored: [],

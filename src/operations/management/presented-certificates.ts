@@ -1,7 +1,10 @@
+import { X509Certificate } from 'node:crypto';
+
 import { CertificateChoice } from '../../engine/transport/tls/certificate-choice.js';
 import type { Server } from '../../shared/ir/listener.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import type { Certificate } from '../../shared/ir/tls.js';
+import { dnsNames } from '../../shared/formats/tls/certificates.js';
 import { validityOf } from '../../shared/formats/tls/chain-validity.js';
 
 /**
@@ -21,4 +24,14 @@ export function presentedCertificates(
   const pairs = known.map(({ chain }) => ({ chain, privateKey: '' }));
   const chosen = new CertificateChoice(pairs, (suited) => suited).find(serverName);
   return chosen.flatMap(({ chain }) => known.find((one) => one.chain === chain) ?? []);
+}
+
+/** Whether every listener that has the certificate presents another one for each of its names. */
+export function isStaged(certificate: Certificate, configuration: ProxyConfiguration): boolean {
+  const names = dnsNames(new X509Certificate(certificate.chain));
+  const choices = configuration.listeners
+    .flatMap(({ servers }) => servers)
+    .filter(({ tls }) => tls?.certificates.includes(certificate.key))
+    .flatMap((server) => names.map((name) => presentedCertificates(configuration, server, name)));
+  return choices.length > 0 && choices.every((chosen) => chosen.length > 0 && !chosen.includes(certificate));
 }
