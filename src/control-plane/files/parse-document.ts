@@ -7,7 +7,6 @@ import {
   parseAllDocuments,
   type Document,
   type Node,
-  type ScalarTag,
   visit,
 } from 'yaml';
 
@@ -17,23 +16,15 @@ import { findInvisibleMistake } from './invisible-mistakes.js';
 /** A document as YAML reads it. */
 export interface ParsedDocument {
   readonly value: unknown;
+  /** The value as kubectl reads it, if that differs: unquoted words such as `no` are booleans. */
+  readonly forKubectl?: unknown;
   /** The YAML syntax errors. Lines start at 1 within the document's text. */
   readonly errors: readonly { readonly line: number; readonly message: string }[];
   /**
    * Returns the line, starting at 1 within the document, of the field at a path or of its nearest existing ancestor.
    */
   readonly lineOf: (path: string) => number;
-  /** The word at a path, if it is one such as `no` that was read as a boolean. */
-  readonly wordAt: (path: string) => string | undefined;
 }
-
-/** kubectl also reads these words of YAML 1.1 as booleans. The core schema has `true` and `false`. */
-const BOOLEAN_WORDS: ScalarTag = {
-  tag: 'tag:yaml.org,2002:bool',
-  default: true,
-  test: /^(?:[yYnN]|[yY]es|YES|[nN]o|NO|[oO]n|ON|[oO]ff|OFF)$/,
-  resolve: (word) => /^(?:y|on)/i.test(word),
-};
 
 /**
  * Keys are strings, as in JSON. The text may belong to a Secret, so messages never quote it and the library logs
@@ -41,20 +32,15 @@ const BOOLEAN_WORDS: ScalarTag = {
  */
 const OPTIONS = { merge: true, stringKeys: true, prettyErrors: false, logLevel: 'error' } as const;
 
-/**
- * Reads the YAML (or JSON) documents in a text. Documents without content are left out.
- *
- * @param customTags by default what kubectl adds to the core schema.
- */
-export function parseDocuments(text: string, customTags?: ScalarTag[]): readonly ParsedDocument[] {
-  const { documents, lines } = parseTree(text, customTags);
+/** Reads the YAML (or JSON) documents in a text. Documents without content are left out. */
+export function parseDocuments(text: string): readonly ParsedDocument[] {
+  const { documents, lines } = parseTree(text);
   const mistake = findInvisibleMistake(text, documents);
-  if (mistake)
-    return [{ value: undefined, errors: [mistake], lineOf: () => mistake.line, wordAt: () => undefined }];
+  if (mistake) return [{ value: undefined, errors: [mistake], lineOf: () => mistake.line }];
   const locations = new Locations(text);
   return documents.map((document, index) => ({
     ...contentOf(document, lines),
-    ...locations.ofDocument(index),
+    lineOf: locations.ofDocument(index),
   }));
 }
 
@@ -64,9 +50,9 @@ interface Tree {
   readonly lines: LineCounter;
 }
 
-function parseTree(text: string, customTags = [BOOLEAN_WORDS]): Tree {
+function parseTree(text: string): Tree {
   const lines = new LineCounter();
-  const documents = parseAllDocuments(text, { ...OPTIONS, customTags, lineCounter: lines });
+  const documents = parseAllDocuments(text, { ...OPTIONS, lineCounter: lines });
   if (!Array.isArray(documents)) return { documents: [], lines };
   const present = documents.filter(({ contents, errors }) => !isEmpty(contents) || errors.length > 0);
   return { documents: present, lines };
@@ -86,14 +72,8 @@ class Locations {
   }
 
   /** The closure refers only to this object. A closure created where the tree is in scope would keep the tree alive. */
-  ofDocument(index: number): Pick<ParsedDocument, 'lineOf' | 'wordAt'> {
-    return { lineOf: (path) => this.#lineOf(index, path), wordAt: (path) => this.#wordAt(index, path) };
-  }
-
-  #wordAt(index: number, path: string): string | undefined {
-    const node = this.#remember().documents[index]?.getIn(segmentsOf(path), true);
-    const word = isScalar(node) && typeof node.value === 'boolean' ? node.source : undefined;
-    return BOOLEAN_WORDS.test?.test(word ?? '') ? word : undefined;
+  ofDocument(index: number): (path: string) => number {
+    return (path) => this.#lineOf(index, path);
   }
 
   #lineOf(index: number, path: string): number {
@@ -116,7 +96,7 @@ function isEmpty(contents: Document.Parsed['contents']): boolean {
   return contents === null || (isScalar(contents) && contents.value === null);
 }
 
-function contentOf(document: Document.Parsed, lines: LineCounter): Pick<ParsedDocument, 'value' | 'errors'> {
+function contentOf(document: Document.Parsed, lines: LineCounter): Omit<ParsedDocument, 'lineOf'> {
   const errors = syntaxErrorsOf(document).map(({ pos, message }) => ({
     line: lines.linePos(pos[0]).line,
     message: withoutSource(message),
@@ -143,10 +123,10 @@ function withoutSource(message: string): string {
 }
 
 /** Aliases can expand exponentially (the "billion laughs" attack). The library limits them by throwing. */
-function valueOf(document: Document.Parsed, lines: LineCounter): Pick<ParsedDocument, 'value' | 'errors'> {
+function valueOf(document: Document.Parsed, lines: LineCounter): Omit<ParsedDocument, 'lineOf'> {
   try {
     const value: unknown = document.toJS();
-    return { value, errors: [] };
+    return { value, errors: [], ...(convertBooleanWords(document) && { forKubectl: document.toJS() }) };
   } catch (error) {
     const alias = findUnresolvedAlias(document);
     const message = alias
@@ -157,6 +137,23 @@ function valueOf(document: Document.Parsed, lines: LineCounter): Pick<ParsedDocu
       errors: [{ line: lines.linePos((alias?.range ?? document.range)[0]).line, message }],
     };
   }
+}
+
+/** The booleans of YAML 1.1 that the core schema reads as text. */
+const BOOLEAN_WORD = /^(?:[yYnN]|[yY]es|YES|[nN]o|NO|[oO]n|ON|[oO]ff|OFF)$/;
+
+/** Changes the document, and returns whether it had such a word. */
+function convertBooleanWords(document: Document.Parsed): boolean {
+  let hasWord = false;
+  visit(document, {
+    Scalar: (role, node) => {
+      const { type, tag, source = '' } = node;
+      if (role === 'key' || type !== 'PLAIN' || tag !== undefined || !BOOLEAN_WORD.test(source)) return;
+      node.value = /^(?:y|on)/i.test(source);
+      hasWord = true;
+    },
+  });
+  return hasWord;
 }
 
 function findUnresolvedAlias(document: Document.Parsed): Node | undefined {

@@ -9,7 +9,7 @@ import { type FieldProblem, itemPath } from '../apis/validation/field-problem.js
 import { textAt } from '../kube/client/json.js';
 import { type FileProblem, problemNameOf } from './file-problem.js';
 import { identify, NO_OBJECT, type RawObject } from './identify.js';
-import { UNQUOTED_WORD, type WordsAsText, wordsAsText } from './boolean-words.js';
+import { resolveWords } from './boolean-words.js';
 import { parseWithoutInvalidRules } from './invalid-rules.js';
 import { isUnmarkedUtf16 } from './invisible-mistakes.js';
 import { type ParsedDocument, parseDocuments, segmentsOf } from './parse-document.js';
@@ -134,13 +134,6 @@ class ReadingBuilder {
     });
   }
 
-  unquoted({ raw, paths }: WordsAsText, lineOf: Source['lineOf']): void {
-    const about = { severity: 'warning', object: namesOf(raw), message: UNQUOTED_WORD } as const;
-    this.problems.push(
-      ...paths.map((path) => ({ ...about, line: lineOf(path), path: shownPath(raw, path) })),
-    );
-  }
-
   /** A stray `-` before the first or each key turns a manifest into a list, and lost colons turn it into text. */
   notMapping(text: string, { value, lineOf }: ParsedDocument): void {
     const isList = Array.isArray(value);
@@ -225,15 +218,15 @@ function readDocumentValue(text: string, document: ParsedDocument, builder: Read
       path: '',
       message: 'has characters that are not UTF-8: save the file as UTF-8',
     });
-  } else readValue(value, '', document, builder);
+  } else readValue(document, '', builder);
 }
 
-type Source = Pick<ParsedDocument, 'lineOf' | 'wordAt'>;
-
 /** `prefix` is the path of the value in its document, which is not empty for elements of a List. */
-function readValue(value: unknown, prefix: string, document: ParsedDocument, builder: ReadingBuilder): void {
-  // An object keeps this function, so it must not refer to the document's value.
-  const { lineOf: lineInDocument, wordAt } = document;
+function readValue(
+  { value, forKubectl, lineOf: lineInDocument }: Omit<ParsedDocument, 'errors'>,
+  prefix: string,
+  builder: ReadingBuilder,
+): void {
   const lineOf = (path: string): number => lineInDocument(join(prefix, path));
   if (!isRecord(value)) {
     builder.unclear = true;
@@ -242,12 +235,33 @@ function readValue(value: unknown, prefix: string, document: ParsedDocument, bui
   }
   const items = itemsOf(value);
   if (items) {
-    for (const [index, item] of items.entries())
-      readValue(item, join(prefix, itemPath('items', index)), document, builder);
+    const others = itemsOf(recordOf(forKubectl));
+    for (const [index, item] of items.entries()) {
+      const part = { value: item, forKubectl: others?.[index], lineOf: lineInDocument };
+      readValue(part, join(prefix, itemPath('items', index)), builder);
+    }
     return;
   }
-  const source = { lineOf, wordAt: (path: string) => wordAt(join(prefix, path)) };
-  readObject(inNamespace(value, builder.namespace), source, builder);
+  const written = inNamespace(value, builder.namespace);
+  const { raw, warnings } = isRecord(forKubectl)
+    ? resolveWords(written, forKubectl, schemaProblems)
+    : { raw: written, warnings: [] };
+  for (const { path, message } of warnings)
+    builder.problems.push({
+      severity: 'warning',
+      line: lineOf(path),
+      object: namesOf(raw),
+      path: shownPath(raw, path),
+      message,
+    });
+  readObject(raw, lineOf, builder);
+}
+
+function schemaProblems(raw: RawObject): readonly FieldProblem[] {
+  const identity = identify(raw, objectRestricts);
+  if (!('description' in identity)) return [];
+  const parsed = parseObject(identity.description.kind, completed(raw, identity.description), 'strict');
+  return 'problems' in parsed ? parsed.problems : [];
 }
 
 /** Sets the namespace for every kind. `completed` removes it from cluster-scoped objects. */
@@ -266,8 +280,7 @@ export function itemsOf({ kind, apiVersion, items: listed }: RawObject): readonl
   return items.map((item) => (isRecord(item) ? { ...each, ...item } : item));
 }
 
-function readObject(raw: RawObject, source: Source, builder: ReadingBuilder): void {
-  const { lineOf } = source;
+function readObject(raw: RawObject, lineOf: (path: string) => number, builder: ReadingBuilder): void {
   const identity = identify(raw, objectRestricts);
   const names = namesOf(raw);
   const report = ({ path, message }: FieldProblem, standIn?: AnyObject): void => {
@@ -315,12 +328,6 @@ function readObject(raw: RawObject, source: Source, builder: ReadingBuilder): vo
   const origin = { lineOf, ...namespaceFlagOf(names, description) };
   const parsed = parseObject(description.kind, whole, 'strict');
   if ('problems' in parsed) {
-    const words = wordsAsText(raw, parsed.problems, source.wordAt);
-    if (words) {
-      builder.unquoted(words, lineOf);
-      readObject(words.raw, source, builder);
-      return;
-    }
     const rest = parseWithoutInvalidRules(whole, parsed.problems);
     if (rest) {
       for (const problem of rest.skippedRules) report(problem, rest.object);

@@ -80,7 +80,7 @@ export function readTestFile(file: string): TestFile {
 }
 
 function readContent(file: string): Static<typeof TestFileSchema> {
-  const [document, second] = parseDocuments(decodeText(readFileSync(file)), []);
+  const [document, second] = parseDocuments(decodeText(readFileSync(file)));
   const [error] = document?.errors ?? [];
   if (error) throw new Error(`line ${error.line}: ${error.message}`);
   if (second) throw new Error(`line ${second.lineOf('')}: only one YAML document is allowed`);

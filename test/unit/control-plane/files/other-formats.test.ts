@@ -115,12 +115,22 @@ describe('files beside manifests', () => {
 describe('the booleans of YAML 1.1', () => {
   const TRUE = 'y Y yes Yes YES on On ON true True TRUE'.split(' ');
   const FALSE = 'n N no No NO off Off OFF false False FALSE'.split(' ');
-  const valueOf = (text: string): unknown => parseDocuments(text)[0]?.value;
+  const valueOf = (text: string): unknown => parseDocuments(text)[0]?.forKubectl;
 
   it('are read as kubectl reads them', () => {
     expect(valueOf(`[${TRUE.join(', ')}]`)).to.deep.equal(TRUE.map(() => true));
     expect(valueOf(`[${FALSE.join(', ')}]`)).to.deep.equal(FALSE.map(() => false));
-    expect(valueOf(`['no', "on", !!str yes, yEs, none]`)).to.deep.equal(['no', 'on', 'yes', 'yEs', 'none']);
+    expect(valueOf(`['no', "on", !!str yes, yEs, none]`)).to.equal(undefined);
+  });
+
+  it('are booleans where text is invalid, also behind an alias', () => {
+    const policy = printYaml(
+      k8s.trafficPolicy('shop/waf', 'web', { waf: { failOpen: true, beforeRewrite: true } }),
+    );
+    const text = policy.replace('failOpen: true', 'failOpen: &word yes').replace(': true', ': *word');
+    const { objects, problems } = readDocument(text);
+    expect([objects[0]?.object, problems]).to.deep.equal([readDocument(policy).objects[0]?.object, []]);
+    expect(readDocument(policy.replace('true', '"yes"')).problems).to.have.length(1);
   });
 
   it('are text, with a warning, where a boolean is invalid', () => {
