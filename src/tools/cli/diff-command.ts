@@ -19,6 +19,7 @@ import { memoized } from '../diff/settings.js';
 import { encryptedChanges } from './encrypted-changes.js';
 import { EXIT } from './exit-codes.js';
 import { guessedTargets } from './guessed-namespaces.js';
+import { idleListenerNotes, withSampleRoutes } from './idle-listeners.js';
 import { addMissingCertificates, addMissingResources } from './missing-resources.js';
 import { reportProgress } from './progress/progress.js';
 import type { Translated } from './translate-command.js';
@@ -75,9 +76,22 @@ export function diffCommand(oldPath: string, newPath: string, options: DiffOptio
   const report = diffClusters(assumingCertificates([before, after], settings, options), settings, {
     ...options,
     lacksSettings: options.config === undefined,
-    notes: () => notes,
+    notes: ([translation]) => [
+      ...notes,
+      ...ofIdleListeners(withSampleRoutes([before, after], translation), settings, options),
+    ],
   });
   return { ...report, problems };
+}
+
+function ofIdleListeners(
+  samples: Sides | undefined,
+  settings: Options,
+  options: DiffOptions,
+): readonly Inconclusive[] {
+  if (!samples) return [];
+  const sides = assumingCertificates(samples, settings, options);
+  return idleListenerNotes(compareClusters(sides, settings, { ...options, assumesEndpoints: true }).diff);
 }
 
 /** The notes for standard error. */

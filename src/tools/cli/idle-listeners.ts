@@ -1,107 +1,101 @@
 /**
- * The routes of a Gateway are often in other repositories. So a change cannot be judged if it affects only listeners on
- * which no route of the inputs has a backend. New listeners have no requests yet, and do not count.
+ * The routes of a listener are often in other repositories. So `diff` gives each listener without routes a sample route,
+ * to see whether the change would open or break the routes that it does not know.
  */
-import { isDeepStrictEqual } from 'node:util';
-
-import { type ClusterSnapshot, type ObjectMaps } from '../../control-plane/apis/cluster-snapshot.js';
-import { readForeignPolicy } from '../../control-plane/apis/foreign-policy.js';
+import { type ClusterSnapshot, clusterOf, EMPTY_CLUSTER } from '../../control-plane/apis/cluster-snapshot.js';
 import { ROUTE_KINDS } from '../../control-plane/apis/gap-scope.js';
-import type { KubernetesObject } from '../../control-plane/apis/meta.js';
-import { foreignAttachments } from '../../control-plane/graph/policies/foreign/foreign-targets.js';
-import { POLICY_KINDS } from '../../operations/diagnostics/policy-index.js';
-import { parseObjectKey, routeObjectOf, withoutSection } from '../../shared/formats/object-keys.js';
-import { recordOf } from '../../shared/util/is-record.js';
-import { someField } from '../../shared/util/some-field.js';
-import type { Version } from '../diff/diff-translations.js';
+import type { Kind } from '../../control-plane/apis/kinds.js';
+import { keyOf } from '../../control-plane/apis/meta.js';
+import type { ObjectRef } from '../../control-plane/apis/object-ref.js';
+import type { ObjectsByKind } from '../../control-plane/apis/objects.js';
+import { parseObject } from '../../control-plane/apis/validate.js';
+import { HOSTS_ANNOTATION } from '../../control-plane/graph/host-grants/grant-annotation.js';
+import type { Translation } from '../../control-plane/translation/translation.js';
+import { overlay } from '../diff/apply-objects.js';
+import type { Diff, FindingKind, Inconclusive } from '../diff/finding.js';
+import { addMissingServices } from './missing-resources.js';
 
-/** A Gateway or ListenerSet, and those of its listeners that a change affects. Without names, it affects all. */
-interface Affected {
-  readonly owner: string;
-  readonly names: readonly string[];
-}
+type Listener = ObjectsByKind['Gateway']['spec']['listeners'][number];
+type Sides = readonly [before: ClusterSnapshot, after: ClusterSnapshot];
 
-/** Returns a function that finds the idle Gateway or ListenerSet that a changed object affects. */
-export function idleOwners(versions: readonly [Version, Version]): (id: string) => string | undefined {
-  const [before, after] = versions;
-  const existing = before.configuration.listeners
-    .flatMap(({ servers }) => servers)
-    .flatMap((one) => one.listeners);
-  const forwarding = new Set(versions.flatMap(forwardingListeners));
-  const isIdle = ({ owner, names }: Affected): boolean => {
-    const listeners = existing.filter((key) =>
-      names.length > 0
-        ? names.some((name) => key === `${owner}/${name}`)
-        : [withoutSection(key), parentOf(key, before.cluster)].includes(owner),
-    );
-    return listeners.length > 0 && !listeners.some((key) => forwarding.has(key));
-  };
-  return (id) => {
-    const affected = isListenerOwner(id)
-      ? [{ owner: id, names: changedListeners(id, before.cluster, after.cluster) }]
-      : versions.flatMap(({ cluster }) => targetsOf(id, cluster));
-    return affected.find(isIdle)?.owner;
-  };
-}
+const NAME = 'sample';
+const HOSTNAME = 'sample.invalid';
+const ROUTE_KIND_BY_PROTOCOL: Readonly<Record<string, Kind>> = {
+  HTTP: 'HTTPRoute',
+  HTTPS: 'HTTPRoute',
+  TLS: 'TLSRoute',
+  TCP: 'TCPRoute',
+  UDP: 'UDPRoute',
+};
+const LOSSES: readonly FindingKind[] = ['unprotected', 'shared', 'unreachable'];
 
-function forwardingListeners({ cluster, configuration }: Version): readonly string[] {
-  const routesByHost = new Map(
-    [...configuration.virtualHosts].map(({ key, routes }) => [key, routes] as const),
+/** Both sides with the sample routes in place of their own. Undefined if every listener had a route before the change. */
+export function withSampleRoutes([before, after]: Sides, { statuses }: Translation): Sides | undefined {
+  const manifests = [...statuses]
+    .flatMap(({ object, status }) => {
+      const idle = 'listeners' in status ? status.listeners.filter((one) => one.attachedRoutes === 0) : [];
+      const owners = object.kind === 'Gateway' ? before.Gateway : before.ListenerSet;
+      return (owners.get(`${object.namespace}/${object.name}`)?.spec.listeners ?? [])
+        .filter(({ name }) => idle.some((one) => one.name === name))
+        .map((listener) => [object, listener] as const);
+    })
+    .flatMap(([owner, listener], index) => sampleOf(owner, listener, `${NAME}-${index}`));
+  if (manifests.length === 0) return undefined;
+  const samples = addMissingServices(
+    clusterOf((kind) => {
+      const results = manifests.filter((one) => one.kind === kind).map((one) => parseObject(kind, one));
+      return new Map(results.flatMap((one) => ('object' in one ? [[keyOf(one.object), one.object]] : [])));
+    }),
   );
-  const hasBackend = (key: string): boolean => {
-    const { kind, namespace, name } = routeObjectOf(key);
-    const known = ROUTE_KINDS.find((one) => one === kind);
-    return (
-      known === undefined ||
-      someField(
-        cluster[known].get(`${namespace}/${name}`)?.spec,
-        (field, value) => field === 'backendRefs' && Array.isArray(value) && value.length > 0,
-      )
-    );
-  };
-  return configuration.listeners
-    .flatMap(({ servers }) => servers)
-    .filter(({ application }) =>
-      application.type === 'http'
-        ? application.virtualHosts.some((key) => routesByHost.get(key)?.some(hasBackend))
-        : application.route !== undefined,
-    )
-    .flatMap(({ listeners }) => listeners);
-}
-
-function changedListeners(id: string, before: ClusterSnapshot, after: ClusterSnapshot): readonly string[] {
-  const { kind, namespace, name } = parseObjectKey(id);
-  const [old = [], changed = []] = [before, after].map(
-    (cluster) =>
-      (kind === 'Gateway' ? cluster.Gateway : cluster.ListenerSet).get(`${namespace}/${name}`)?.spec
-        .listeners,
+  const noRoutes = Object.fromEntries(
+    [...ROUTE_KINDS, 'Ingress' as const].map((kind) => [kind, EMPTY_CLUSTER[kind]]),
   );
-  return old.filter((one) => !changed.some((other) => isDeepStrictEqual(one, other))).map((one) => one.name);
+  const withSamples = (side: ClusterSnapshot): ClusterSnapshot => overlay({ ...side, ...noRoutes }, samples);
+  return [withSamples(before), withSamples(after)];
 }
 
-function targetsOf(id: string, cluster: ClusterSnapshot): readonly Affected[] {
-  const { kind, namespace, name } = parseObjectKey(id);
-  const maps: ObjectMaps = cluster;
-  const known = POLICY_KINDS.find((one) => one === kind);
-  const object: KubernetesObject | undefined = known && maps[known].get(`${namespace}/${name}`);
-  const policy = object && readForeignPolicy(recordOf(object));
-  if (!policy) return [];
-  return [...foreignAttachments({ ...cluster, foreignPolicies: [policy] })]
-    .filter(([owner]) => isListenerOwner(owner))
-    .flatMap(([owner, attachments]) =>
-      attachments.map(({ sectionName }) => ({
-        owner,
-        names: sectionName === undefined ? [] : [sectionName],
-      })),
-    );
+/** @param diff of the sides from {@link withSampleRoutes} */
+export function idleListenerNotes({ findings, inconclusive }: Diff): readonly Inconclusive[] {
+  const prefix = 'the inputs have no route for this listener, but if it has one,';
+  return [
+    ...findings
+      .filter(({ kind }) => LOSSES.includes(kind))
+      .map(({ subject, kind }) => ({ subject, reason: `${prefix} that becomes ${kind}`, concerns: [kind] })),
+    ...inconclusive
+      .filter(({ concerns }) => concerns?.includes('unprotected'))
+      .map((note) => ({ ...note, reason: `${prefix} ${note.reason}` })),
+  ].map((note) => ({ ...note, subject: note.subject.replace(HOSTNAME, '*') }));
 }
 
-function parentOf(listener: string, { ListenerSet }: ClusterSnapshot): string | undefined {
-  const { kind, namespace, name } = parseObjectKey(listener);
-  const parent = kind === 'ListenerSet' ? ListenerSet.get(`${namespace}/${name}`)?.spec.parentRef : undefined;
-  return parent && `Gateway/${parent.namespace ?? namespace}/${parent.name}`;
-}
-
-function isListenerOwner(id: string): boolean {
-  return /^(?:Gateway|ListenerSet)\//.test(id);
+/** A route that the listener admits. It is in a new namespace, unless only the owner's is admitted. */
+function sampleOf(
+  owner: ObjectRef,
+  listener: Listener,
+  name: string,
+): readonly { readonly kind: Kind | undefined }[] {
+  const { protocol, port, hostname = HOSTNAME, allowedRoutes } = listener;
+  const { from, selector } = allowedRoutes.namespaces;
+  const labels = {
+    ...Object.fromEntries(
+      (selector?.matchExpressions ?? [])
+        .filter(({ operator }) => operator === 'In' || operator === 'Exists')
+        .map(({ key, values }) => [key, values?.[0] ?? '']),
+    ),
+    ...selector?.matchLabels,
+  };
+  const namespace = from === 'Same' ? owner.namespace : (labels['kubernetes.io/metadata.name'] ?? name);
+  const route = {
+    kind: ROUTE_KIND_BY_PROTOCOL[protocol],
+    metadata: { namespace, name },
+    spec: {
+      parentRefs: [
+        { kind: owner.kind, namespace: owner.namespace, name: owner.name, sectionName: listener.name },
+      ],
+      ...(protocol !== 'TCP' && protocol !== 'UDP' && { hostnames: [hostname] }),
+      rules: [{ backendRefs: [{ name, port: 80 }] }],
+    },
+  };
+  const metadata = { name, labels, annotations: { [HOSTS_ANNOTATION]: `${hostname}, :${port}` } };
+  const newNamespace = { kind: 'Namespace' as const, metadata };
+  return namespace === name ? [route, newNamespace] : [route];
 }

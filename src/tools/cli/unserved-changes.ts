@@ -20,7 +20,6 @@ import { describeObjectKey, isInNamespace, parseObjectKey } from '../../shared/f
 import { isRecord, recordOf, recordsOf } from '../../shared/util/is-record.js';
 import type { Version } from '../diff/diff-translations.js';
 import type { Inconclusive } from '../diff/finding.js';
-import { idleOwners } from './idle-listeners.js';
 import { isGenerated } from './missing-resources.js';
 import { dependsOnUnknownLabels, unknownLabelsText } from './unknown-labels.js';
 
@@ -51,7 +50,6 @@ export function unservedChanges(
           [id, other].some((one) => isInNamespace(one, DEFAULT_NAMESPACE)),
         );
   const isCompared = (id: string): boolean => sides.some((side) => side.isServed(id) || side.isForeign(id));
-  const idleOwnerOf = idleOwners(versions);
   // A generated Gateway has none of the real one's address, certificates and policies.
   const movesToGenerated = (id: string): boolean => {
     const [before = [], after = []] = sides.map((side) => side.ownersOf(id));
@@ -66,12 +64,7 @@ export function unservedChanges(
     if (unknown !== undefined) return unknownLabelsText(parseObjectKey(unknown).namespace);
     const unserved = ids.find((one) => !isCompared(one));
     if (unserved !== undefined) return `${unserved === id ? 'it' : describeObjectKey(unserved)} ${UNSERVED}`;
-    if (movesToGenerated(id)) return 'it attaches to another Gateway, which is not in the inputs';
-    const idle = idleOwnerOf(id);
-    return (
-      idle &&
-      `the affected listeners of ${describeObjectKey(idle)} have no route with a backend in the inputs`
-    );
+    return movesToGenerated(id) ? 'it attaches to another Gateway, which is not in the inputs' : undefined;
   };
   const ids = versions.flatMap(({ cluster }) => idsOf(cluster, SERVED_KINDS));
   return [...new Set(ids)].flatMap((id) => {

@@ -67,7 +67,7 @@ describe('commands with a part of a cluster', () => {
 
     it("is inconclusive if a Gateway's policy changes, and the inputs have none of its routes", () => {
       const policy = k8s.trafficPolicy('infra/office', { kind: 'Gateway', name: 'edge' }, OFFICE);
-      expectFailure(diff(PLATFORM, [policy], []), 'INCONCLUSIVE  TricksterTrafficPolicy infra/office');
+      expectFailure(diff(PLATFORM, [policy], []), 'INCONCLUSIVE  http://*');
       expectFailure(diff([...PLATFORM, SERVICE, route()], [policy], []), 'UNPROTECTED');
     });
 
@@ -85,7 +85,7 @@ describe('commands with a part of a cluster', () => {
       const policy = (target: object): k8s.Manifest =>
         k8s.manifest('TricksterTrafficPolicy', 'infra/office', { ...target, ...OFFICE });
       const whole = policy({ targetRefs: [{ kind: 'Gateway', name: 'edge' }] });
-      const IDLE = 'the affected listeners of Gateway infra/edge have no route with a backend';
+      const IDLE = 'the inputs have no route for this listener';
 
       it('is inconclusive if a listener changes', () => {
         expectFailure(diff(common, [edge('wild')], [edge('wlid')]), IDLE);
@@ -98,6 +98,30 @@ describe('commands with a part of a cluster', () => {
           policy({ targetSelectors: [{ kind: 'Gateway' }] }),
         ])
           expectFailure(diff([...common, edge('wild')], [deleted], []), IDLE);
+      });
+
+      it('is inconclusive if a policy leaves the listener without routes, and not if one is added', () => {
+        const platform = [...common, edge('wild')];
+        const ofHttp = policy({ targetRefs: [{ kind: 'Gateway', name: 'edge', sectionName: 'http' }] });
+        expectFailure(diff(platform, [whole], [ofHttp]), IDLE);
+        expect(diff(platform, [ofHttp], [whole]).exitCode).to.equal(0);
+      });
+
+      it('is inconclusive if a listener of any protocol admits fewer namespaces', () => {
+        const selector = { matchExpressions: [{ key: 'team', operator: 'In', values: ['a'] }] };
+        for (const protocol of ['HTTP', 'TLS', 'TCP', 'UDP'])
+          for (const namespaces of [{ from: 'All' }, { from: 'Selector', selector }]) {
+            const [wide, narrow] = [namespaces, { from: 'Same' }].map((admitted) =>
+              k8s.gateway('infra/edge', [
+                {
+                  ...listener(admitted),
+                  protocol,
+                  ...(protocol === 'TLS' && { tls: { mode: 'Passthrough' } }),
+                },
+              ]),
+            );
+            expectFailure(diff([k8s.gatewayClass()], [wide!], [narrow!]), IDLE);
+          }
       });
 
       it('passes a new Gateway with its policy', () => {
