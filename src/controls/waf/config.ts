@@ -63,7 +63,7 @@ export function firewallsOf(controls: Iterable<AccessControl>): readonly Waf[] {
 
 /** A rule can turn blocking on for some requests. */
 export function mayBlock(mode: Waf['mode'], rules = ''): boolean {
-  return mode === 'block' || /ctl:ruleEngine=On/i.test(rules);
+  return mode === 'block' || /ctl[\s\\:'"]+ruleEngine[\s\\='"]+On/i.test(rules);
 }
 
 const PROCESSES_PER_UPLOAD = 8;

@@ -23,6 +23,7 @@ const INVALID: readonly (readonly [control: string, spec: object, problem: strin
   ['rateLimits[0]', { rateLimits: [{ limit: 1, window: '1d', ...DETECT }] }, 'spec.rateLimits[0].window'],
   ['rateLimits[0]', { rateLimits: [{ limit: 'ten', ...DETECT }, DETECT] }, 'spec.rateLimits[0].limit'],
   ['rateLimits[0]', { rateLimits: [{ limit: 1, per: '1m', ...DETECT }] }, 'spec.rateLimits[0].per'],
+  ['rateLimits[0]', { rateLimits: [{ limit: 1, key: 'client_ip', ...DETECT }] }, 'spec.rateLimits[0].key'],
   ['rateLimits', { rateLimits: { limit: 1, ...DETECT } }, 'spec.rateLimits'],
   ['geoIP', { geoIP: { denyCountries: ['France'], ...DETECT } }, 'spec.geoIP.denyCountries[0]'],
 ];
@@ -76,7 +77,10 @@ describe('a rule in detect mode', function () {
     for (const [waf, status] of [
       [{ paranoiaLevel: 9 }, 200],
       [{ rules: 'Include /etc/passwd' }, 200],
+      [{ paranoiaLevel: 9, rules: 'SecAction \\\n  "id:1,\\\n  phase: 1,\\\n  pass"\n' }, 200],
       [{ rulesFrom: { name: 'absent' } }, 500],
+      [{ rules: 'SecRuleRemoveById 1\nrulesFrom:\n  name: rules\n' }, 500],
+      [{ paranoiaLevel: 9, rules: `SecAction "id:1,pass,ctl:'ruleEngine=On'"` }, 500],
     ] as const) {
       await serve({ waf: { ...waf, ...DETECT }, ...NO_BOTS });
       expect(await statusOf(), JSON.stringify(waf)).to.equal(status);

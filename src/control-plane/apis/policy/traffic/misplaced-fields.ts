@@ -10,11 +10,8 @@ type Rule = Readonly<Record<string, unknown>>;
 
 const SPEC: TSchema = TricksterTrafficPolicySchema.properties.spec;
 const FIELD_NAMES = new Set(fieldNamesOf(SPEC).map((name) => name.toLowerCase()));
-/** A block scalar swallows the fields that are indented as far as its text. */
-const SWALLOWED_FIELD = new RegExp(
-  `^[ \\t]*(${Object.keys(TricksterTrafficPolicySchema.properties.spec.properties).join('|')}):`,
-  'im',
-);
+/** A line that starts with a YAML key. After a backslash, it continues a firewall rule, as in `phase: 1`. */
+const KEY_LINE = /(?<!\\\n)^[ \t]*["']?(\w+)["']?[ \t]*:(?=\s|$)/gm;
 
 /** Whether the rule has a key that belongs elsewhere in a policy, such as a login, a part of one, or the next list entry. */
 export function hasMisplacedField(field: string, rule: Rule): boolean {
@@ -35,17 +32,24 @@ function ruleSchemaOf(field: string): SchemaNode | undefined {
 
 /** No rule has a list of lists, and the value of an unknown key has no schema, so the depth is bounded. */
 function isMisplaced(value: unknown, node: SchemaNode | undefined): boolean {
-  if (typeof value === 'string') return SWALLOWED_FIELD.test(value);
+  if (typeof value === 'string') return hasSwallowedField(value);
   if (Array.isArray(value))
     return value.some((item) => Array.isArray(item) || isMisplaced(item, node?.items ?? node));
   if (!isRecord(value)) return false;
   if (!node) return true;
   const ownNames = Object.keys(node.properties ?? {});
   return Object.entries(value).some(([key, inner]) => {
-    const own = nearest(key, ownNames) ?? '';
-    const name = key.toLowerCase();
-    return (FIELD_NAMES.has(name) && name !== own.toLowerCase()) || isMisplaced(inner, propertyOf(node, own));
+    const own = nearest(key, ownNames);
+    if (own !== undefined) return isMisplaced(inner, propertyOf(node, own));
+    return FIELD_NAMES.has(key.toLowerCase()) || isMisplaced(inner, undefined);
   });
+}
+
+/** A block scalar swallows the fields that are indented as far as its text. */
+function hasSwallowedField(text: string): boolean {
+  return (
+    text.includes('\n') && text.matchAll(KEY_LINE).some(([, key = '']) => FIELD_NAMES.has(key.toLowerCase()))
+  );
 }
 
 function fieldNamesOf(node: SchemaNode | undefined): readonly string[] {
