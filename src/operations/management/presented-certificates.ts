@@ -32,6 +32,11 @@ export function isStaged(certificate: Certificate, configuration: ProxyConfigura
   const choices = configuration.listeners
     .flatMap(({ servers }) => servers)
     .filter(({ tls }) => tls?.certificates.includes(certificate.key))
-    .flatMap((server) => names.map((name) => presentedCertificates(configuration, server, name)));
+    .flatMap((server) => {
+      const isExact = server.hostname !== '' && !server.hostname.startsWith('*');
+      return (isExact ? [server.hostname] : names).map((name) =>
+        presentedCertificates(configuration, server, name),
+      );
+    });
   return choices.length > 0 && choices.every((chosen) => chosen.length > 0 && !chosen.includes(certificate));
 }

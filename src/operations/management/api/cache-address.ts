@@ -16,7 +16,7 @@ export interface AddressQueries {
 
 /**
  * The cache key has the port only if the client's Host header has it, which a URL does not tell. If nothing is known for
- * the URL as it is written, this reports the other form, provided that it reaches the same listener and route.
+ * the URL as it is written, this reports the other form, provided that it reaches the same route.
  */
 export async function lookUpAddress(url: string, queries: AddressQueries): Promise<readonly string[]> {
   const report = await queries.report(url);
@@ -30,15 +30,24 @@ export async function lookUpAddress(url: string, queries: AddressQueries): Promi
     !isKnown(ofOther) ||
     targetOf(await queries.explanation(other.href)) !== targetOf(explanation)
   )
-    return addressLines(report, explanation, Date.now());
+    return [
+      ...(isKnown(report) ? [] : portLines(explanation)),
+      ...addressLines(report, explanation, Date.now()),
+    ];
   return [
     `Clients request this URL with "Host: ${other.host}". The port is part of the cache key, so this is the result for ${other.href}`,
     ...addressLines(ofOther, explanation, Date.now()),
   ];
 }
 
+function portLines({ request }: Explanation): readonly string[] {
+  return request?.assumedPort === undefined
+    ? []
+    : [`The URL has no port, so this is the result for port ${request.assumedPort}.`];
+}
+
 function targetOf({ answers = [] }: Explanation): string {
-  return JSON.stringify(answers.map(({ entrances, routeId }) => [entrances, routeId]));
+  return [...new Set(answers.map(({ routeId }) => routeId))].sort().join();
 }
 
 function isKnown({ stored, series, last }: AddressReport): boolean {
