@@ -4,7 +4,6 @@
  */
 import { type ClusterSnapshot, clusterOf, EMPTY_CLUSTER } from '../../control-plane/apis/cluster-snapshot.js';
 import { ROUTE_KINDS } from '../../control-plane/apis/gap-scope.js';
-import type { Kind } from '../../control-plane/apis/kinds.js';
 import { keyOf } from '../../control-plane/apis/meta.js';
 import type { ObjectRef } from '../../control-plane/apis/object-ref.js';
 import type { ObjectsByKind } from '../../control-plane/apis/objects.js';
@@ -13,14 +12,31 @@ import { HOSTS_ANNOTATION } from '../../control-plane/graph/host-grants/grant-an
 import type { Translation } from '../../control-plane/translation/translation.js';
 import { overlay } from '../diff/apply-objects.js';
 import type { Diff, FindingKind, Inconclusive } from '../diff/finding.js';
-import { addMissingServices } from './missing-resources.js';
 
 type Listener = ObjectsByKind['Gateway']['spec']['listeners'][number];
 type Sides = readonly [before: ClusterSnapshot, after: ClusterSnapshot];
 
-const NAME = 'sample';
-const HOSTNAME = 'sample.invalid';
-const ROUTE_KIND_BY_PROTOCOL: Readonly<Record<string, Kind>> = {
+type Labels = Readonly<Record<string, string>>;
+
+/** A route in a namespace that the listener admits. */
+interface Sample {
+  readonly owner: ObjectRef;
+  readonly listener: Listener;
+  readonly name: string;
+  readonly namespace: string;
+  readonly labels: Labels;
+  /** Each sample has its own, unless the listener's is exact, so that samples do not conflict. */
+  readonly hostname: string;
+}
+
+interface Manifest {
+  readonly kind: string | undefined;
+  readonly metadata: object;
+  readonly spec?: object;
+}
+
+const SAMPLE_HOST = /sample-\d+(?:\.invalid)?/;
+const ROUTE_KIND_BY_PROTOCOL: Readonly<Record<string, string>> = {
   HTTP: 'HTTPRoute',
   HTTPS: 'HTTPRoute',
   TLS: 'TLSRoute',
@@ -30,23 +46,22 @@ const ROUTE_KIND_BY_PROTOCOL: Readonly<Record<string, Kind>> = {
 const LOSSES: readonly FindingKind[] = ['unprotected', 'shared', 'unreachable'];
 
 /** Both sides with the sample routes in place of their own. Undefined if every listener had a route before the change. */
-export function withSampleRoutes([before, after]: Sides, { statuses }: Translation): Sides | undefined {
-  const manifests = [...statuses]
-    .flatMap(({ object, status }) => {
-      const idle = 'listeners' in status ? status.listeners.filter((one) => one.attachedRoutes === 0) : [];
-      const owners = object.kind === 'Gateway' ? before.Gateway : before.ListenerSet;
-      return (owners.get(`${object.namespace}/${object.name}`)?.spec.listeners ?? [])
-        .filter(({ name }) => idle.some((one) => one.name === name))
-        .map((listener) => [object, listener] as const);
-    })
-    .flatMap(([owner, listener], index) => sampleOf(owner, listener, `${NAME}-${index}`));
-  if (manifests.length === 0) return undefined;
-  const samples = addMissingServices(
-    clusterOf((kind) => {
-      const results = manifests.filter((one) => one.kind === kind).map((one) => parseObject(kind, one));
-      return new Map(results.flatMap((one) => ('object' in one ? [[keyOf(one.object), one.object]] : [])));
-    }),
-  );
+export function withSampleRoutes([before, after]: Sides, translation: Translation): Sides | undefined {
+  const all = idleListeners(before, translation)
+    .flatMap((idle) => admittedLabels(idle.listener).map((labels) => ({ ...idle, labels })))
+    .map(sampleOf);
+  if (all.length === 0) return undefined;
+  const manifests = [
+    ...all.flatMap(routeOf),
+    ...Array.from(
+      Map.groupBy(all, ({ namespace }) => namespace),
+      ([name, some]) => namespaceOf(name, some, before),
+    ),
+  ];
+  const samples = clusterOf((kind) => {
+    const results = manifests.filter((one) => one.kind === kind).map((one) => parseObject(kind, one));
+    return new Map(results.flatMap((one) => ('object' in one ? [[keyOf(one.object), one.object]] : [])));
+  });
   const noRoutes = Object.fromEntries(
     [...ROUTE_KINDS, 'Ingress' as const].map((kind) => [kind, EMPTY_CLUSTER[kind]]),
   );
@@ -64,38 +79,72 @@ export function idleListenerNotes({ findings, inconclusive }: Diff): readonly In
     ...inconclusive
       .filter(({ concerns }) => concerns?.includes('unprotected'))
       .map((note) => ({ ...note, reason: `${prefix} ${note.reason}` })),
-  ].map((note) => ({ ...note, subject: note.subject.replace(HOSTNAME, '*') }));
+  ].map((note) => ({ ...note, subject: note.subject.replace(SAMPLE_HOST, '*') }));
 }
 
-/** A route that the listener admits. It is in a new namespace, unless only the owner's is admitted. */
+function idleListeners(
+  cluster: ClusterSnapshot,
+  { statuses }: Translation,
+): readonly Pick<Sample, 'owner' | 'listener'>[] {
+  return [...statuses].flatMap(({ object: owner, status }) => {
+    const idle = 'listeners' in status ? status.listeners.filter((one) => one.attachedRoutes === 0) : [];
+    const owners = owner.kind === 'Gateway' ? cluster.Gateway : cluster.ListenerSet;
+    return (owners.get(`${owner.namespace}/${owner.name}`)?.spec.listeners ?? [])
+      .filter(({ name }) => idle.some((one) => one.name === name))
+      .map((listener) => ({ owner, listener }));
+  });
+}
+
+/** One set of labels for each value that the listener's selector lists. */
+function admittedLabels({ allowedRoutes }: Listener): readonly Labels[] {
+  const { matchLabels, matchExpressions = [] } = allowedRoutes.namespaces.selector ?? {};
+  const required = matchExpressions.filter(({ operator }) => operator === 'In' || operator === 'Exists');
+  const first = {
+    ...Object.fromEntries(required.map(({ key, values }) => [key, values?.[0] ?? ''])),
+    ...matchLabels,
+  };
+  const others = required.flatMap(({ key, values = [] }) =>
+    values.slice(1).map((value) => ({ ...first, [key]: value })),
+  );
+  return [first, ...others];
+}
+
 function sampleOf(
-  owner: ObjectRef,
-  listener: Listener,
-  name: string,
-): readonly { readonly kind: Kind | undefined }[] {
-  const { protocol, port, hostname = HOSTNAME, allowedRoutes } = listener;
-  const { from, selector } = allowedRoutes.namespaces;
-  const labels = {
-    ...Object.fromEntries(
-      (selector?.matchExpressions ?? [])
-        .filter(({ operator }) => operator === 'In' || operator === 'Exists')
-        .map(({ key, values }) => [key, values?.[0] ?? '']),
-    ),
-    ...selector?.matchLabels,
+  { owner, listener, labels }: Pick<Sample, 'owner' | 'listener' | 'labels'>,
+  index: number,
+): Sample {
+  const name = `sample-${index}`;
+  const isOwn = listener.allowedRoutes.namespaces.from === 'Same';
+  const namespace = isOwn ? owner.namespace : (labels['kubernetes.io/metadata.name'] ?? name);
+  const hostname = (listener.hostname ?? '*.invalid').replace('*', name);
+  return { owner, listener, name, namespace, labels, hostname };
+}
+
+function routeOf({ owner, listener, name, namespace, hostname }: Sample): readonly Manifest[] {
+  const { protocol, allowedRoutes } = listener;
+  const metadata = { namespace, name };
+  const spec = {
+    parentRefs: [
+      { kind: owner.kind, namespace: owner.namespace, name: owner.name, sectionName: listener.name },
+    ],
+    ...(protocol !== 'TCP' && protocol !== 'UDP' && { hostnames: [hostname] }),
+    rules: [{ backendRefs: [{ name, port: 80 }] }],
   };
-  const namespace = from === 'Same' ? owner.namespace : (labels['kubernetes.io/metadata.name'] ?? name);
-  const route = {
-    kind: ROUTE_KIND_BY_PROTOCOL[protocol],
-    metadata: { namespace, name },
-    spec: {
-      parentRefs: [
-        { kind: owner.kind, namespace: owner.namespace, name: owner.name, sectionName: listener.name },
-      ],
-      ...(protocol !== 'TCP' && protocol !== 'UDP' && { hostnames: [hostname] }),
-      rules: [{ backendRefs: [{ name, port: 80 }] }],
+  return [
+    { kind: allowedRoutes.kinds?.[0]?.kind ?? ROUTE_KIND_BY_PROTOCOL[protocol], metadata, spec },
+    {
+      kind: 'Service',
+      metadata,
+      spec: { ports: [{ port: 80, protocol: protocol === 'UDP' ? 'UDP' : 'TCP' }] },
     },
+  ];
+}
+
+function namespaceOf(name: string, samples: readonly Sample[], { Namespace }: ClusterSnapshot): Manifest {
+  const labels = {
+    ...Namespace.get(name)?.metadata.labels,
+    ...Object.fromEntries(samples.flatMap((one) => Object.entries(one.labels))),
   };
-  const metadata = { name, labels, annotations: { [HOSTS_ANNOTATION]: `${hostname}, :${port}` } };
-  const newNamespace = { kind: 'Namespace' as const, metadata };
-  return namespace === name ? [route, newNamespace] : [route];
+  const grants = samples.map(({ hostname, listener }) => `${hostname}, :${listener.port}`).join(', ');
+  return { kind: 'Namespace', metadata: { name, labels, annotations: { [HOSTS_ANNOTATION]: grants } } };
 }

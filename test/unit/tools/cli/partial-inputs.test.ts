@@ -121,7 +121,24 @@ describe('commands with a part of a cluster', () => {
               ]),
             );
             expectFailure(diff([k8s.gatewayClass()], [wide!], [narrow!]), IDLE);
+            expect(diff([k8s.gatewayClass()], [wide!], [wide!]).exitCode, protocol).to.equal(0);
           }
+      });
+
+      it('is inconclusive if a policy is deleted, whatever the listener admits and beside another Gateway', () => {
+        const byName = {
+          from: 'Selector',
+          selector: { matchLabels: { 'kubernetes.io/metadata.name': 'shop' } },
+        };
+        const other = k8s.gateway('infra/a', [listener({ from: 'All' })]);
+        for (const allowedRoutes of [
+          { namespaces: { from: 'All' } },
+          { namespaces: byName },
+          { kinds: [{ kind: 'GRPCRoute' }] },
+        ]) {
+          const gateway = k8s.gateway('infra/edge', [{ ...listener({}), allowedRoutes }]);
+          expectFailure(diff([k8s.gatewayClass(), other, gateway], [whole], []), IDLE);
+        }
       });
 
       it('passes a new Gateway with its policy', () => {
