@@ -20,6 +20,7 @@ export function resolveWords(
   const invalidAsText = new Set(problemsOf(written).map(({ path }) => path));
   const invalidAsBoolean = new Set(problemsOf(forKubectl).map(({ path }) => path));
   const warnings: FieldProblem[] = [];
+  if (invalidAsText.size + invalidAsBoolean.size === 0) return { raw: written, warnings };
   const resolve = (value: unknown, other: unknown, path: string): unknown => {
     if (Array.isArray(value) && Array.isArray(other))
       return value.map((item, index) => resolve(item, other[index], itemPath(path, index)));
@@ -30,7 +31,7 @@ export function resolveWords(
       );
     }
     if (typeof value !== 'string' || typeof other !== 'boolean') return value;
-    if (invalidAsText.has(path)) return other;
+    if (invalidAsText.has(path)) return invalidAsBoolean.has(path) ? value : other;
     if (invalidAsBoolean.has(path)) warnings.push({ path, message: UNQUOTED });
     return value;
   };

@@ -79,6 +79,7 @@ describe('a rule in detect mode', function () {
       [{ rules: 'Include /etc/passwd' }, 200],
       [{ paranoiaLevel: 9, rules: 'SecAction \\\n  "id:1,\\\n  phase: 1,\\\n  pass"\n' }, 200],
       [{ rulesFrom: { name: 'absent' } }, 500],
+      [{ rules: 'SecRuleRemoveById 1 ipACL: {allow: [10.0.0.1]}' }, 500],
       [{ rules: 'SecRuleRemoveById 1\nrulesFrom:\n  name: rules\n' }, 500],
       [{ paranoiaLevel: 9, rules: `SecAction "id:1,pass,ctl:'ruleEngine=On'"` }, 500],
     ] as const) {

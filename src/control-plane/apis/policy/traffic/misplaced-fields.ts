@@ -12,6 +12,8 @@ const SPEC: TSchema = TricksterTrafficPolicySchema.properties.spec;
 const FIELD_NAMES = new Set(fieldNamesOf(SPEC).map((name) => name.toLowerCase()));
 /** A line that starts with a YAML key. After a backslash, it continues a firewall rule, as in `phase: 1`. */
 const KEY_LINE = /(?<!\\\n)^[ \t]*["']?(\w+)["']?[ \t]*:(?=\s|$)/gm;
+/** After `>`, YAML joins the lines, so a field in flow style follows the text. */
+const FOLDED_KEY = /(?:^| )(\w+): +[{[]/g;
 
 /** Whether the rule has a key that belongs elsewhere in a policy, such as a login, a part of one, or the next list entry. */
 export function hasMisplacedField(field: string, rule: Rule): boolean {
@@ -47,9 +49,8 @@ function isMisplaced(value: unknown, node: SchemaNode | undefined): boolean {
 
 /** A block scalar swallows the fields that are indented as far as its text. */
 function hasSwallowedField(text: string): boolean {
-  return (
-    text.includes('\n') && text.matchAll(KEY_LINE).some(([, key = '']) => FIELD_NAMES.has(key.toLowerCase()))
-  );
+  const keys = [...(text.includes('\n') ? text.matchAll(KEY_LINE) : []), ...text.matchAll(FOLDED_KEY)];
+  return keys.some(([, key = '']) => FIELD_NAMES.has(key.toLowerCase()));
 }
 
 function fieldNamesOf(node: SchemaNode | undefined): readonly string[] {
