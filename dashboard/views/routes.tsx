@@ -120,18 +120,26 @@ export function RouteList({
   );
 }
 
-/** Without a scheme, the text stands for both. The result for HTTPS is shown if a route serves it. */
+/** Without a scheme, the text stands for both. HTTPS comes first if no backend gets the request over HTTP. */
 function useUrlSearch(search: string, version: string) {
   const url = pastedUrl(search) && search;
   const secureUrl = url?.includes('://') === false ? `https://${url}` : undefined;
   const typed = useExplanation(url, version);
   const secure = useExplanation(secureUrl, version);
-  const isServed = secure.data?.answers?.some(({ routeId }) => routeId !== undefined) === true;
+  const hasSecureRoute = secure.data?.answers?.some(({ routeId }) => routeId !== undefined) === true;
+  const prefersSecure = hasSecureRoute && typed.data !== undefined && !isForwarded(typed.data);
+  const [ofTyped, ofSecure] = [routesOf(typed.data), hasSecureRoute ? routesOf(secure.data) : []];
   return {
-    ...(isServed ? { shown: `https://${search}`, explained: secure } : { shown: search, explained: typed }),
-    ids: [...(isServed ? routesOf(secure.data) : []), ...routesOf(typed.data)],
+    ...(prefersSecure
+      ? { shown: `https://${search}`, explained: secure }
+      : { shown: search, explained: typed }),
+    ids: prefersSecure ? [...ofSecure, ...ofTyped] : [...ofTyped, ...ofSecure],
     isSearching: url !== undefined && [typed, secure].some(({ freshness }) => freshness === 'starting'),
   };
+}
+
+function isForwarded({ answers = [] }: Explanation): boolean {
+  return answers.some(({ routeId, response }) => routeId !== undefined && !response);
 }
 
 /** The routes that get the request, and then those of its host whose problems may be the reason for the result. */
