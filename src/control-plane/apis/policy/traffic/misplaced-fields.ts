@@ -13,7 +13,7 @@ const FIELD_NAMES = new Set(fieldNamesOf(SPEC).map((name) => name.toLowerCase())
 /** A line that starts with a YAML key. After a backslash, it continues a firewall rule, as in `phase: 1`. */
 const KEY_LINE = /(?<!\\\n)^[ \t]*["']?(\w+)["']?[ \t]*:(?=\s|$)/gm;
 /** After `>`, YAML joins the lines, so a field in flow style follows the text. */
-const FOLDED_KEY = /(?:^| )(\w+): +[{[]/g;
+const FOLDED_KEY = /(?:^| )["']?(\w+)["']?: +[{[&*]/g;
 
 /** Whether the rule has a key that belongs elsewhere in a policy, such as a login, a part of one, or the next list entry. */
 export function hasMisplacedField(field: string, rule: Rule): boolean {
