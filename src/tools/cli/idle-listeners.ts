@@ -9,6 +9,7 @@ import type { ObjectRef } from '../../control-plane/apis/object-ref.js';
 import type { ObjectsByKind } from '../../control-plane/apis/objects.js';
 import { parseObject } from '../../control-plane/apis/validate.js';
 import { HOSTS_ANNOTATION } from '../../control-plane/graph/host-grants/grant-annotation.js';
+import { coversHostname } from '../../control-plane/graph/references/hostname.js';
 import type { Translation } from '../../control-plane/translation/translation.js';
 import { overlay } from '../diff/apply-objects.js';
 import type { Diff, FindingKind, Inconclusive } from '../diff/finding.js';
@@ -18,10 +19,15 @@ type Sides = readonly [before: ClusterSnapshot, after: ClusterSnapshot];
 
 type Labels = Readonly<Record<string, string>>;
 
-/** A route in a namespace that the listener admits. */
-interface Sample {
+/** Where a sample attaches. */
+interface Place {
   readonly owner: ObjectRef;
   readonly listener: Listener;
+  readonly section: { readonly sectionName: string } | { readonly port: number };
+}
+
+/** A route in a namespace that the listener admits. */
+interface Sample extends Place {
   readonly name: string;
   readonly namespace: string;
   readonly labels: Labels;
@@ -47,26 +53,27 @@ const LOSSES: readonly FindingKind[] = ['unprotected', 'shared', 'unreachable'];
 
 /** Both sides with the sample routes in place of their own. Undefined if every listener had a route before the change. */
 export function withSampleRoutes([before, after]: Sides, translation: Translation): Sides | undefined {
-  const all = idleListeners(before, translation)
-    .flatMap((idle) => admittedLabels(idle.listener).map((labels) => ({ ...idle, labels })))
+  const samples = idleListeners(before, translation)
+    .flatMap((idle) => [idle, ...newHostsOf(idle, [before, after])])
+    .flatMap((place) => admittedLabels(place.listener).map((labels) => ({ ...place, labels })))
     .map(sampleOf);
-  if (all.length === 0) return undefined;
+  return samples.length === 0 ? undefined : [withSamples(before, samples), withSamples(after, samples)];
+}
+
+function withSamples(side: ClusterSnapshot, samples: readonly Sample[]): ClusterSnapshot {
+  const byNamespace = Map.groupBy(samples, ({ namespace }) => namespace);
   const manifests = [
-    ...all.flatMap(routeOf),
-    ...Array.from(
-      Map.groupBy(all, ({ namespace }) => namespace),
-      ([name, some]) => namespaceOf(name, some, before),
-    ),
+    ...samples.flatMap(routeOf),
+    ...Array.from(byNamespace, ([name, some]) => namespaceOf(name, some, side)),
   ];
-  const samples = clusterOf((kind) => {
+  const added = clusterOf((kind) => {
     const results = manifests.filter((one) => one.kind === kind).map((one) => parseObject(kind, one));
     return new Map(results.flatMap((one) => ('object' in one ? [[keyOf(one.object), one.object]] : [])));
   });
   const noRoutes = Object.fromEntries(
     [...ROUTE_KINDS, 'Ingress' as const].map((kind) => [kind, EMPTY_CLUSTER[kind]]),
   );
-  const withSamples = (side: ClusterSnapshot): ClusterSnapshot => overlay({ ...side, ...noRoutes }, samples);
-  return [withSamples(before), withSamples(after)];
+  return overlay({ ...side, ...noRoutes }, added);
 }
 
 /** @param diff of the sides from {@link withSampleRoutes} */
@@ -77,22 +84,35 @@ export function idleListenerNotes({ findings, inconclusive }: Diff): readonly In
       .filter(({ kind }) => LOSSES.includes(kind))
       .map(({ subject, kind }) => ({ subject, reason: `${prefix} that becomes ${kind}`, concerns: [kind] })),
     ...inconclusive
-      .filter(({ concerns }) => concerns?.includes('unprotected'))
+      .filter(({ subject, concerns }) => subject.includes('://') && concerns?.includes('unprotected'))
       .map((note) => ({ ...note, reason: `${prefix} ${note.reason}` })),
   ].map((note) => ({ ...note, subject: note.subject.replace(SAMPLE_HOST, '*') }));
 }
 
-function idleListeners(
-  cluster: ClusterSnapshot,
-  { statuses }: Translation,
-): readonly Pick<Sample, 'owner' | 'listener'>[] {
+function idleListeners(cluster: ClusterSnapshot, { statuses }: Translation): readonly Place[] {
   return [...statuses].flatMap(({ object: owner, status }) => {
     const idle = 'listeners' in status ? status.listeners.filter((one) => one.attachedRoutes === 0) : [];
-    const owners = owner.kind === 'Gateway' ? cluster.Gateway : cluster.ListenerSet;
-    return (owners.get(`${owner.namespace}/${owner.name}`)?.spec.listeners ?? [])
+    return listenersOf(owner, cluster)
       .filter(({ name }) => idle.some((one) => one.name === name))
-      .map((listener) => ({ owner, listener }));
+      .map((listener) => ({ owner, listener, section: { sectionName: listener.name } }));
   });
+}
+
+/** A new, more specific listener takes its hostname from the routes that attach to the whole port. */
+function newHostsOf({ owner, listener }: Place, sides: Sides): readonly Place[] {
+  const [old = [], changed = []] = sides.map((side) =>
+    listenersOf(owner, side).flatMap(({ port, hostname }) =>
+      port === listener.port ? (hostname ?? []) : [],
+    ),
+  );
+  return changed
+    .filter((hostname) => !old.includes(hostname) && coversHostname(listener.hostname ?? '', hostname))
+    .map((hostname) => ({ owner, listener: { ...listener, hostname }, section: { port: listener.port } }));
+}
+
+function listenersOf({ kind, namespace, name }: ObjectRef, cluster: ClusterSnapshot): readonly Listener[] {
+  const owners = kind === 'Gateway' ? cluster.Gateway : cluster.ListenerSet;
+  return owners.get(`${namespace}/${name}`)?.spec.listeners ?? [];
 }
 
 /** One set of labels for each value that the listener's selector lists. */
@@ -109,24 +129,20 @@ function admittedLabels({ allowedRoutes }: Listener): readonly Labels[] {
   return [first, ...others];
 }
 
-function sampleOf(
-  { owner, listener, labels }: Pick<Sample, 'owner' | 'listener' | 'labels'>,
-  index: number,
-): Sample {
+function sampleOf(place: Place & Pick<Sample, 'labels'>, index: number): Sample {
+  const { owner, listener, labels } = place;
   const name = `sample-${index}`;
   const isOwn = listener.allowedRoutes.namespaces.from === 'Same';
   const namespace = isOwn ? owner.namespace : (labels['kubernetes.io/metadata.name'] ?? name);
   const hostname = (listener.hostname ?? '*.invalid').replace('*', name);
-  return { owner, listener, name, namespace, labels, hostname };
+  return { ...place, name, namespace, hostname };
 }
 
-function routeOf({ owner, listener, name, namespace, hostname }: Sample): readonly Manifest[] {
+function routeOf({ owner, listener, section, name, namespace, hostname }: Sample): readonly Manifest[] {
   const { protocol, allowedRoutes } = listener;
   const metadata = { namespace, name };
   const spec = {
-    parentRefs: [
-      { kind: owner.kind, namespace: owner.namespace, name: owner.name, sectionName: listener.name },
-    ],
+    parentRefs: [{ kind: owner.kind, namespace: owner.namespace, name: owner.name, ...section }],
     ...(protocol !== 'TCP' && protocol !== 'UDP' && { hostnames: [hostname] }),
     rules: [{ backendRefs: [{ name, port: 80 }] }],
   };

@@ -141,6 +141,25 @@ describe('commands with a part of a cluster', () => {
         }
       });
 
+      it('is inconclusive if a new listener takes a host from a protected one', () => {
+        const wide = listener({ from: 'All' });
+        const specific = { ...wide, name: 'shop', hostname: 'shop.test' };
+        const [before, after] = [[wide], [wide, specific]].map((all) => [k8s.gateway('infra/edge', all)]);
+        const ofWide = policy({ targetRefs: [{ kind: 'Gateway', name: 'edge', sectionName: 'http' }] });
+        expectFailure(diff([k8s.gatewayClass(), ofWide], before!, after!), 'http://shop.test');
+        expect(diff([k8s.gatewayClass(), whole], before!, after!).exitCode).to.equal(0);
+      });
+
+      it('is inconclusive if the validation of client certificates is removed, and its CA is missing', () => {
+        const validation = { caCertificateRefs: [{ group: '', kind: 'ConfigMap', name: 'ca' }] };
+        const open = edge('wild');
+        const closed = {
+          ...open,
+          spec: { ...(open['spec'] as object), tls: { frontend: { default: { validation } } } },
+        };
+        expectFailure(diff([...common, SERVICE, route()], [closed], [open]), 'its former CA certificate');
+      });
+
       it('passes a new Gateway with its policy', () => {
         const { text } = diff([k8s.gatewayClass()], [], [edge('wild'), whole]);
         expect(text).not.to.contain('INCONCLUSIVE');
