@@ -100,14 +100,14 @@ function idleListeners(cluster: ClusterSnapshot, { statuses }: Translation): rea
 
 /** A new, more specific listener takes its hostname from the routes that attach to the whole port. */
 function newHostsOf({ owner, listener }: Place, sides: Sides): readonly Place[] {
+  const { port, hostname: covering = '' } = listener;
   const [old = [], changed = []] = sides.map((side) =>
-    listenersOf(owner, side).flatMap(({ port, hostname }) =>
-      port === listener.port ? (hostname ?? []) : [],
-    ),
+    listenersOf(owner, side).filter((one) => one.port === port),
   );
   return changed
-    .filter((hostname) => !old.includes(hostname) && coversHostname(listener.hostname ?? '', hostname))
-    .map((hostname) => ({ owner, listener: { ...listener, hostname }, section: { port: listener.port } }));
+    .filter(({ hostname }) => hostname !== undefined && coversHostname(covering, hostname))
+    .filter(({ hostname }) => !old.some((one) => one.hostname === hostname))
+    .map((added) => ({ owner, listener: added, section: { port } }));
 }
 
 function listenersOf({ kind, namespace, name }: ObjectRef, cluster: ClusterSnapshot): readonly Listener[] {

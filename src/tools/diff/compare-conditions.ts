@@ -25,10 +25,8 @@ export function compareConditions(before: StatusPlan, after: StatusPlan, finding
         subject,
         'it is no longer served, but its backend is not in the inputs, so its traffic was not compared',
       );
-  const current = badConditions(after);
-  reportFormerAuthorities(old, current, findings);
   const unresolved = new Set<string>();
-  for (const bad of current) {
+  for (const bad of badConditions(after)) {
     const { subject, part, condition } = bad;
     const { type, status, reason, message } = condition;
     if (!known.has(keyOf(bad))) {
@@ -52,21 +50,6 @@ export function compareConditions(before: StatusPlan, after: StatusPlan, finding
     names + more,
     'references are unresolved in both inputs, so the traffic that depends on them was not compared; add the missing objects to the inputs',
   );
-}
-
-/** Without its CA, a listener served nothing, so a removed validation would look like a new listener. */
-function reportFormerAuthorities(
-  old: readonly BadCondition[],
-  current: readonly BadCondition[],
-  findings: FindingSet,
-): void {
-  const stillBad = new Set(current.map(keyOf));
-  for (const bad of old)
-    if (bad.condition.reason === 'InvalidCACertificateRef' && !stillBad.has(keyOf(bad)))
-      findings.addInconclusive(
-        bad.subject,
-        'its former CA certificate is not in the inputs, so its validation of certificates was not compared',
-      );
 }
 
 function lacksAddress({ status }: PlannedStatus): boolean {

@@ -157,7 +157,7 @@ describe('commands with a part of a cluster', () => {
           ...open,
           spec: { ...(open['spec'] as object), tls: { frontend: { default: { validation } } } },
         };
-        expectFailure(diff([...common, SERVICE, route()], [closed], [open]), 'its former CA certificate');
+        expectFailure(diff([...common, SERVICE, route()], [closed], [open]), 'no usable CA');
       });
 
       it('passes a new Gateway with its policy', () => {
