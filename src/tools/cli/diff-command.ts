@@ -23,7 +23,7 @@ import { idleListenerNotes, withSampleRoutes } from './idle-listeners.js';
 import { addMissingCertificates, addMissingResources } from './missing-resources.js';
 import { reportProgress } from './progress/progress.js';
 import type { Translated } from './translate-command.js';
-import { changedValidations } from './unknown-authorities.js';
+import { withoutFormerCa } from './unknown-authorities.js';
 import { namespacesWithUnknownGrants, unknownGrantsText } from './unknown-grants.js';
 import { unservedChanges } from './unserved-changes.js';
 import type { Report } from './validate-command.js';
@@ -79,7 +79,7 @@ export function diffCommand(oldPath: string, newPath: string, options: DiffOptio
     lacksSettings: options.config === undefined,
     notes: ([translation]) => [
       ...notes,
-      ...changedValidations([before, after], translation),
+      ...withoutFormerCa(translation),
       ...ofIdleListeners(withSampleRoutes([before, after], translation), settings, options),
     ],
   });

@@ -107,7 +107,15 @@ function newHostsOf({ owner, listener }: Place, sides: Sides): readonly Place[] 
   return changed
     .filter(({ hostname }) => hostname !== undefined && coversHostname(covering, hostname))
     .filter(({ hostname }) => !old.some((one) => one.hostname === hostname))
-    .map((added) => ({ owner, listener: added, section: { port } }));
+    .map((added) => {
+      // Both listeners must admit the sample.
+      const { namespaces } = (added.allowedRoutes.namespaces.from === 'All' ? listener : added).allowedRoutes;
+      return {
+        owner,
+        listener: { ...added, allowedRoutes: { ...added.allowedRoutes, namespaces } },
+        section: { port },
+      };
+    });
 }
 
 function listenersOf({ kind, namespace, name }: ObjectRef, cluster: ClusterSnapshot): readonly Listener[] {

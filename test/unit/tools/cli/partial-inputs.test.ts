@@ -142,8 +142,8 @@ describe('commands with a part of a cluster', () => {
       });
 
       it('is inconclusive if a new listener takes a host from a protected one', () => {
-        const wide = listener({ from: 'All' });
-        const specific = { ...wide, name: 'shop', hostname: 'shop.test' };
+        const wide = listener({ from: 'Same' });
+        const specific = { ...listener({ from: 'All' }), name: 'shop', hostname: 'shop.test' };
         const [before, after] = [[wide], [wide, specific]].map((all) => [k8s.gateway('infra/edge', all)]);
         const ofWide = policy({ targetRefs: [{ kind: 'Gateway', name: 'edge', sectionName: 'http' }] });
         expectFailure(diff([k8s.gatewayClass(), ofWide], before!, after!), 'http://shop.test');
