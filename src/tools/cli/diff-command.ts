@@ -23,8 +23,8 @@ import { idleListenerNotes, withSampleRoutes } from './idle-listeners.js';
 import { addMissingCertificates, addMissingResources } from './missing-resources.js';
 import { reportProgress } from './progress/progress.js';
 import type { Translated } from './translate-command.js';
-import { withoutFormerCa } from './unknown-authorities.js';
 import { namespacesWithUnknownGrants, unknownGrantsText } from './unknown-grants.js';
+import { unknownReferences } from './unknown-references.js';
 import { unservedChanges } from './unserved-changes.js';
 import type { Report } from './validate-command.js';
 
@@ -77,10 +77,10 @@ export function diffCommand(oldPath: string, newPath: string, options: DiffOptio
   const report = diffClusters(assumingCertificates([before, after], settings, options), settings, {
     ...options,
     lacksSettings: options.config === undefined,
-    notes: ([translation]) => [
+    notes: (translations) => [
       ...notes,
-      ...withoutFormerCa(translation),
-      ...ofIdleListeners(withSampleRoutes([before, after], translation), settings, options),
+      ...unknownReferences([before, after], translations),
+      ...ofIdleListeners(withSampleRoutes([before, after], translations[0]), settings, options),
     ],
   });
   return { ...report, problems };

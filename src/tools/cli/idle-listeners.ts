@@ -108,7 +108,7 @@ function newHostsOf({ owner, listener }: Place, sides: Sides): readonly Place[] 
     .filter(({ hostname }) => hostname !== undefined && coversHostname(covering, hostname))
     .filter(({ hostname }) => !old.some((one) => one.hostname === hostname))
     .map((added) => {
-      // Both listeners must admit the sample.
+      // The sample shows a loss only if the old listener admits it too.
       const { namespaces } = (added.allowedRoutes.namespaces.from === 'All' ? listener : added).allowedRoutes;
       return {
         owner,

@@ -221,7 +221,7 @@ function specOf(object: KubernetesObject | undefined): Readonly<Record<string, u
 }
 
 /** What a manifest decides. The cluster adds the status and the rest of the metadata. */
-function contentOf(object: KubernetesObject | undefined): unknown {
+export function contentOf(object: KubernetesObject | undefined): unknown {
   if (!object) return undefined;
   const { labels = {}, annotations = {} } = object.metadata;
   return { ...object, apiVersion: undefined, status: undefined, metadata: { labels, annotations } };

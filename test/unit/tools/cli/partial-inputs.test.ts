@@ -157,7 +157,10 @@ describe('commands with a part of a cluster', () => {
           ...open,
           spec: { ...(open['spec'] as object), tls: { frontend: { default: { validation } } } },
         };
-        expectFailure(diff([...common, SERVICE, route()], [closed], [open]), 'no usable CA');
+        expectFailure(
+          diff([...common, SERVICE, route()], [closed], [open]),
+          'Gateway infra/edge: it cannot use',
+        );
       });
 
       it('passes a new Gateway with its policy', () => {
@@ -178,6 +181,32 @@ describe('commands with a part of a cluster', () => {
 
     it('passes the deletion of a stale policy in a standalone directory', () => {
       expect(diff([...PLATFORM, k8s.addressPool()], [POLICY], [], { standalone: true }).exitCode).to.equal(0);
+    });
+
+    it('is inconclusive if a login is removed whose Secret is missing', () => {
+      const login = { authentication: { basic: { usersFrom: { name: 'users' } } } };
+      const [closed, open] = [login, { compression: {} }].map((spec) =>
+        k8s.trafficPolicy('shop/login', 'web', spec),
+      );
+      expectFailure(
+        diff([...PLATFORM, SERVICE, route()], [closed!], [open!]),
+        'cannot use Secret shop/users',
+      );
+
+      const ingress = (annotations: object): object => ({
+        ...k8s.ingress('shop/web', {
+          rules: [k8s.ingressRule('shop.test', 'web')],
+          ingressClassName: 'nginx',
+        }),
+        metadata: { namespace: 'shop', name: 'web', annotations },
+      });
+      const guarded = ingress({
+        'nginx.ingress.kubernetes.io/auth-type': 'basic',
+        'nginx.ingress.kubernetes.io/auth-secret': 'users',
+      });
+      const options = { addMissingResources: true };
+      expectFailure(diff([SERVICE], [guarded], [ingress({})], options), 'cannot use Secret shop/users');
+      expect(diff([SERVICE], [guarded], [guarded], options).exitCode).to.equal(0);
     });
 
     it('is inconclusive if a served route gains a parent that is missing', () => {
