@@ -38,6 +38,7 @@ import type { MetricsOptions } from '../options/sections/metrics.js';
 import { TOKENS } from '../control-plane/tokens.js';
 import { productVersion } from '../shared/util/version.js';
 import { Advisor } from '../operations/advice/advisor.js';
+import { certificateInventory } from '../operations/diagnostics/certificate-inventory.js';
 import { DRY_RUN_CONTROLS } from '../controls/dry-run-controls.js';
 import { RecentResponses } from '../operations/diagnostics/error-shares.js';
 import { routeResponses } from '../shared/telemetry/route-responses.js';
@@ -127,7 +128,8 @@ export async function openManagementPort(
       ...managementHandlers({
         statuses: state.statuses,
         configuration: () => state.outcome()?.configuration,
-        ingresses: () => state.outcome()?.cluster.Ingress.values() ?? [],
+        certificates: (configuration) =>
+          certificateInventory(configuration, state.outcome()?.cluster.Ingress.values()),
         problems: () => diagnostics.problems().flatMap(problemText),
         explain: (request) => diagnostics.explain(request),
       }),

@@ -13,7 +13,7 @@ import { compareText, defined } from '../../shared/util/collections/collections.
 import { perObject } from '../../shared/util/lazy.js';
 import { bySeverity, type Problem } from '../management/api/overview.js';
 import type { Explanation, RelatedObjects, RouteDetail, RouteSummary } from '../management/api/routes.js';
-import { certificateProblem } from '../management/certificate-problem.js';
+import { certificateProblem } from './certificate-problem.js';
 import type { ExplainedRequest } from '../management/explained-request.js';
 import type { KnownFailure } from './backend-failures.js';
 import { type EndpointState, EndpointStates } from './endpoint-states.js';

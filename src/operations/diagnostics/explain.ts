@@ -28,9 +28,9 @@ import type {
   OwnResponse,
   RuleView,
 } from '../management/api/routes.js';
-import { certificateProblem } from '../management/certificate-problem.js';
+import { certificateProblem } from './certificate-problem.js';
 import { type ExplainedRequest, portOf } from '../management/explained-request.js';
-import { presentedCertificates } from '../management/presented-certificates.js';
+import { presentedCertificates } from './presented-certificates.js';
 import { clientVerdicts } from './explain-client.js';
 import { grantOfUnmatched, grantSentence } from './explain-grant.js';
 import { explainSharing } from './explain-sharing.js';

@@ -2,7 +2,7 @@ import type { HeldStatus } from '../../control-plane/status/status-store.js';
 import { printedConfiguration } from '../../shared/ir/printed-configuration.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import { isRecord } from '../../shared/util/is-record.js';
-import { certificateInventory, type TlsIngress } from './certificate-inventory.js';
+import type { InventoryEntry } from './api/certificates.js';
 import { type ExplainedRequest, parseExplainedRequest } from './explained-request.js';
 import { type Handler, json } from './management-server.js';
 import type { Readiness } from './readiness.js';
@@ -16,7 +16,7 @@ export interface ProbeView {
 /** The data that the management port shows, read on each request. */
 export interface ManagementView {
   configuration(): ProxyConfiguration | undefined;
-  ingresses(): Iterable<TlsIngress>;
+  certificates(configuration: ProxyConfiguration): readonly InventoryEntry[];
   statuses(): readonly HeldStatus[];
   /** What is wrong with the input beyond what a status says, for example files that cannot be read. */
   problems(): readonly string[];
@@ -51,7 +51,7 @@ export function managementHandlers(view: ManagementView): Record<string, Handler
     '/trickster/certificates': () => {
       const configuration = view.configuration();
       return configuration
-        ? json(certificateInventory(configuration, view.ingresses()))
+        ? json(view.certificates(configuration))
         : { status: 503, body: 'not programmed\n' };
     },
     '/trickster/status': () => json(view.statuses()),

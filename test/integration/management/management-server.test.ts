@@ -30,7 +30,7 @@ describe('management port', () => {
         ...managementHandlers({
           configuration: () => configuration,
           statuses: () => [],
-          ingresses: () => [],
+          certificates: () => [],
           problems: () => ['a.yaml:1: bad'],
           explain: ({ url }) => configuration && { path: url.pathname },
         }),

@@ -5,7 +5,7 @@ import {
 } from '../../shared/formats/tls/chain-validity.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import { ACME_KEY_PREFIX, type Certificate } from '../../shared/ir/tls.js';
-import type { Problem } from './api/overview.js';
+import type { Problem } from '../management/api/overview.js';
 import { isStaged } from './presented-certificates.js';
 
 const RENEW = 'Renew the certificate and update the Secret. The gateway reloads it without a restart.';

@@ -5,10 +5,10 @@ import { validityOf } from '../../shared/formats/tls/chain-validity.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import { ACME_KEY_PREFIX, type Certificate } from '../../shared/ir/tls.js';
 import { timestamp } from '../../shared/util/text/format-text.js';
-import type { InventoryEntry } from './api/certificates.js';
+import type { InventoryEntry } from '../management/api/certificates.js';
 import { certificateProblem } from './certificate-problem.js';
 
-export interface TlsIngress {
+interface TlsIngress {
   readonly metadata: { readonly namespace?: string; readonly name: string };
   readonly spec: { readonly tls?: readonly { readonly secretName?: string }[] };
 }

@@ -5,11 +5,11 @@ import {
   EMPTY_CONFIGURATION,
   type ProxyConfiguration,
 } from '../../../../src/shared/ir/proxy-configuration.js';
-import { certificateInventory } from '../../../../src/operations/management/certificate-inventory.js';
+import { certificateInventory } from '../../../../src/operations/diagnostics/certificate-inventory.js';
 import { SecretBytes } from '../../../../src/shared/util/secret-bytes.js';
 import { type IssuedCertificate, TestAuthority } from '../../../support/certificates.js';
 
-describe('management/certificate-inventory', () => {
+describe('diagnostics/certificate-inventory', () => {
   const authority = new TestAuthority('Test CA');
   const soon = authority.server(['b.test'], { notAfter: new Date('2031-01-01T00:00:00Z') });
   const later = authority.server(['a.test', '*.a.test'], { notAfter: new Date('2032-01-01T00:00:00Z') });

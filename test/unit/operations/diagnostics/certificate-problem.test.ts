@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { certificateProblem } from '../../../../src/operations/management/certificate-problem.js';
+import { certificateProblem } from '../../../../src/operations/diagnostics/certificate-problem.js';
 import { SecretBytes } from '../../../../src/shared/util/secret-bytes.js';
 import { selfSigned } from '../../../support/certificates.js';
 
