@@ -6,8 +6,12 @@ import { isDeepStrictEqual } from 'node:util';
 
 import type { ClusterSnapshot, ObjectMaps } from '../../control-plane/apis/cluster-snapshot.js';
 import { KINDS } from '../../control-plane/apis/kinds.js';
+import type { KubernetesObject } from '../../control-plane/apis/meta.js';
+import type { ObjectRef } from '../../control-plane/apis/object-ref.js';
 import { type ObjectProblem, plannedProblems } from '../../control-plane/planning/planned-problems.js';
 import type { Translation } from '../../control-plane/translation/translation.js';
+import { objectId } from '../../operations/diagnostics/object-ids.js';
+import { describeObjectKey } from '../../shared/formats/object-keys.js';
 import type { Inconclusive } from '../diff/finding.js';
 import { contentOf } from './unserved-changes.js';
 
@@ -19,11 +23,8 @@ export function unknownReferences(
     plannedProblems(statuses, events).filter(isClosedByAbsence),
   );
   const remainingKeys = new Set(remaining.map(keyOf));
-  const isChanged = ({ object: { kind, namespace, name } }: ObjectProblem): boolean => {
-    const known = KINDS.find((one) => one.kind === kind);
-    const [before, after] = sides.map((maps: ObjectMaps) =>
-      contentOf(known && maps[known.kind].get(`${namespace}/${name}`)),
-    );
+  const isChanged = ({ object }: ObjectProblem): boolean => {
+    const [before, after] = sides.map((side) => contentsFor(object, side));
     return !isDeepStrictEqual(before, after);
   };
   return old
@@ -31,19 +32,27 @@ export function unknownReferences(
     .map(({ object: { kind, namespace, name }, reference }) => {
       const missing = reference ? `${reference.kind} ${reference.key}` : 'its CA';
       return {
-        subject: `${kind} ${namespace}/${name}`,
+        subject: describeObjectKey(objectId({ kind, namespace, name })),
         reason: `it cannot use ${missing} in the old files, so its traffic was not compared; add what is missing with --common`,
       };
     });
 }
 
+/** An Ingress counts as changed if any in its namespace is, because another one can take some of its paths. */
+function contentsFor({ kind, namespace, name }: ObjectRef, maps: ObjectMaps): ReadonlyMap<string, unknown> {
+  const known = KINDS.find((one) => one.kind === kind);
+  const isRelated = ({ metadata }: KubernetesObject): boolean =>
+    (metadata.namespace ?? '') === namespace && (kind === 'Ingress' || metadata.name === name);
+  const related = known ? [...maps[known.kind]].filter(([, object]) => isRelated(object)) : [];
+  return new Map(related.map(([key, object]) => [key, contentOf(object)]));
+}
+
 /** Backends do not count, because their Services are usually in the same files as their routes. */
 function isClosedByAbsence({ id, effect, field, reference }: ObjectProblem): boolean {
   if (id === 'NoValidCACertificate') return true;
-  const isBackend = id === 'BackendNotFound' && !field.includes('externalAuth');
-  return (
-    effect === 'closed' && !isBackend && (reference?.state === 'absent' || reference?.state === 'forbidden')
-  );
+  const isBackend =
+    reference?.kind === 'Service' && /^spec\..*backend/i.test(field) && !field.includes('externalAuth');
+  return effect === 'closed' && reference !== undefined && !isBackend;
 }
 
 function keyOf({ object: { kind, namespace, name }, listener, id, reference }: ObjectProblem): string {

@@ -207,6 +207,12 @@ describe('commands with a part of a cluster', () => {
       const options = { addMissingResources: true };
       expectFailure(diff([SERVICE], [guarded], [ingress({})], options), 'cannot use Secret shop/users');
       expect(diff([SERVICE], [guarded], [guarded], options).exitCode).to.equal(0);
+      const other = { ...ingress({}), metadata: { namespace: 'shop', name: 'other' } };
+      expectFailure(diff([SERVICE, guarded], [], [other], options), 'cannot use Secret shop/users');
+      const calling = ingress({
+        'nginx.ingress.kubernetes.io/auth-url': 'http://auth.shop.svc.cluster.local/',
+      });
+      expectFailure(diff([SERVICE], [calling], [ingress({})], options), 'cannot use Service shop/auth');
     });
 
     it('is inconclusive if a served route gains a parent that is missing', () => {
