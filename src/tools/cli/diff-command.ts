@@ -41,7 +41,10 @@ export interface DiffOptions {
   readonly standalone?: boolean;
   readonly config?: string;
   /** What the caller knows to be missing from the inputs. */
-  readonly notes?: (translations: readonly [Translation, Translation]) => readonly Inconclusive[];
+  readonly notes?: (
+    translations: readonly [Translation, Translation],
+    findings: readonly Finding[],
+  ) => readonly Inconclusive[];
   /** The settings are only the defaults, so another controller's IngressClass may be one that the gateway serves. */
   readonly lacksSettings?: boolean;
   /** For `diff -n`, which has its settings from the gateway instead of a configuration file. */
@@ -77,9 +80,9 @@ export function diffCommand(oldPath: string, newPath: string, options: DiffOptio
   const report = diffClusters(assumingCertificates([before, after], settings, options), settings, {
     ...options,
     lacksSettings: options.config === undefined,
-    notes: (translations) => [
+    notes: (translations, findings) => [
       ...notes,
-      ...unknownReferences([before, after], translations),
+      ...unknownReferences([before, after], translations, findings),
       ...ofIdleListeners(withSampleRoutes([before, after], translations[0]), settings, options),
     ],
   });
@@ -180,7 +183,7 @@ export function diffClusters(sides: Sides, settings: Options, options: DiffOptio
   const unserved =
     options.standalone === true ? [] : unservedChanges([old, changed], options.lacksSettings !== true);
   const notes = [
-    ...(options.notes?.([old, changed]) ?? []),
+    ...(options.notes?.([old, changed], findings) ?? []),
     ...ofGrants,
     ...(isNothingServed ? [NOTHING_SERVED] : unserved),
   ];

@@ -6,29 +6,32 @@ import { isDeepStrictEqual } from 'node:util';
 
 import type { ClusterSnapshot, ObjectMaps } from '../../control-plane/apis/cluster-snapshot.js';
 import { KINDS } from '../../control-plane/apis/kinds.js';
-import type { KubernetesObject } from '../../control-plane/apis/meta.js';
-import type { ObjectRef } from '../../control-plane/apis/object-ref.js';
 import { type ObjectProblem, plannedProblems } from '../../control-plane/planning/planned-problems.js';
 import type { Translation } from '../../control-plane/translation/translation.js';
 import { objectId } from '../../operations/diagnostics/object-ids.js';
 import { describeObjectKey } from '../../shared/formats/object-keys.js';
-import type { Inconclusive } from '../diff/finding.js';
+import type { Finding, Inconclusive } from '../diff/finding.js';
 import { contentOf } from './unserved-changes.js';
 
 export function unknownReferences(
   sides: readonly [before: ClusterSnapshot, after: ClusterSnapshot],
   translations: readonly [before: Translation, after: Translation],
+  findings: readonly Finding[],
 ): readonly Inconclusive[] {
   const [old = [], remaining = []] = translations.map(({ statuses, events }) =>
     plannedProblems(statuses, events).filter(isClosedByAbsence),
   );
   const remainingKeys = new Set(remaining.map(keyOf));
-  const isChanged = ({ object }: ObjectProblem): boolean => {
-    const [before, after] = sides.map((side) => contentsFor(object, side));
+  const isChanged = ({ object: { kind, namespace, name } }: ObjectProblem): boolean => {
+    const known = KINDS.find((one) => one.kind === kind);
+    const key = namespace === '' ? name : `${namespace}/${name}`;
+    const [before, after] = sides.map((maps: ObjectMaps) => contentOf(known && maps[known.kind].get(key)));
     return !isDeepStrictEqual(before, after);
   };
+  // Another route may have taken requests from an object that still fails.
+  const servesFormerFailures = findings.some(({ kind, before }) => kind === 'served' && before !== undefined);
   return old
-    .filter((problem) => !remainingKeys.has(keyOf(problem)) || isChanged(problem))
+    .filter((problem) => servesFormerFailures || !remainingKeys.has(keyOf(problem)) || isChanged(problem))
     .map(({ object: { kind, namespace, name }, reference }) => {
       const missing = reference ? `${reference.kind} ${reference.key}` : 'its CA';
       return {
@@ -36,15 +39,6 @@ export function unknownReferences(
         reason: `it cannot use ${missing} in the old files, so its traffic was not compared; add what is missing with --common`,
       };
     });
-}
-
-/** An Ingress counts as changed if any in its namespace is, because another one can take some of its paths. */
-function contentsFor({ kind, namespace, name }: ObjectRef, maps: ObjectMaps): ReadonlyMap<string, unknown> {
-  const known = KINDS.find((one) => one.kind === kind);
-  const isRelated = ({ metadata }: KubernetesObject): boolean =>
-    (metadata.namespace ?? '') === namespace && (kind === 'Ingress' || metadata.name === name);
-  const related = known ? [...maps[known.kind]].filter(([, object]) => isRelated(object)) : [];
-  return new Map(related.map(([key, object]) => [key, contentOf(object)]));
 }
 
 /** Backends do not count, because their Services are usually in the same files as their routes. */

@@ -207,8 +207,16 @@ describe('commands with a part of a cluster', () => {
       const options = { addMissingResources: true };
       expectFailure(diff([SERVICE], [guarded], [ingress({})], options), 'cannot use Secret shop/users');
       expect(diff([SERVICE], [guarded], [guarded], options).exitCode).to.equal(0);
-      const other = { ...ingress({}), metadata: { namespace: 'shop', name: 'other' } };
-      expectFailure(diff([SERVICE, guarded], [], [other], options), 'cannot use Secret shop/users');
+      const other = (host: string): object =>
+        k8s.ingress('shop/other', {
+          rules: [k8s.ingressRule(host, 'web', '/admin')],
+          ingressClassName: 'nginx',
+        });
+      expectFailure(
+        diff([SERVICE, guarded], [], [other('shop.test')], options),
+        'cannot use Secret shop/users',
+      );
+      expect(diff([SERVICE, guarded], [], [other('blog.test')], options).exitCode).to.equal(0);
       const calling = ingress({
         'nginx.ingress.kubernetes.io/auth-url': 'http://auth.shop.svc.cluster.local/',
       });
