@@ -41,10 +41,7 @@ export interface DiffOptions {
   readonly standalone?: boolean;
   readonly config?: string;
   /** What the caller knows to be missing from the inputs. */
-  readonly notes?: (
-    translations: readonly [Translation, Translation],
-    findings: readonly Finding[],
-  ) => readonly Inconclusive[];
+  readonly notes?: (translations: readonly [Translation, Translation]) => readonly Inconclusive[];
   /** The settings are only the defaults, so another controller's IngressClass may be one that the gateway serves. */
   readonly lacksSettings?: boolean;
   /** For `diff -n`, which has its settings from the gateway instead of a configuration file. */
@@ -80,9 +77,9 @@ export function diffCommand(oldPath: string, newPath: string, options: DiffOptio
   const report = diffClusters(assumingCertificates([before, after], settings, options), settings, {
     ...options,
     lacksSettings: options.config === undefined,
-    notes: (translations, findings) => [
+    notes: (translations) => [
       ...notes,
-      ...unknownReferences([before, after], translations, findings),
+      ...unknownReferences([before, after], translations),
       ...ofIdleListeners(withSampleRoutes([before, after], translations[0]), settings, options),
     ],
   });
@@ -183,7 +180,7 @@ export function diffClusters(sides: Sides, settings: Options, options: DiffOptio
   const unserved =
     options.standalone === true ? [] : unservedChanges([old, changed], options.lacksSettings !== true);
   const notes = [
-    ...(options.notes?.([old, changed], findings) ?? []),
+    ...(options.notes?.([old, changed]) ?? []),
     ...ofGrants,
     ...(isNothingServed ? [NOTHING_SERVED] : unserved),
   ];

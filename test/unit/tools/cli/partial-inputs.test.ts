@@ -200,10 +200,11 @@ describe('commands with a part of a cluster', () => {
         }),
         metadata: { namespace: 'shop', name: 'web', annotations },
       });
-      const guarded = ingress({
+      const basic = {
         'nginx.ingress.kubernetes.io/auth-type': 'basic',
         'nginx.ingress.kubernetes.io/auth-secret': 'users',
-      });
+      };
+      const guarded = ingress(basic);
       const options = { addMissingResources: true };
       expectFailure(diff([SERVICE], [guarded], [ingress({})], options), 'cannot use Secret shop/users');
       expect(diff([SERVICE], [guarded], [guarded], options).exitCode).to.equal(0);
@@ -217,6 +218,11 @@ describe('commands with a part of a cluster', () => {
         'cannot use Secret shop/users',
       );
       expect(diff([SERVICE, guarded], [], [other('blog.test')], options).exitCode).to.equal(0);
+      const alsoClosed = {
+        ...other('shop.test'),
+        metadata: { namespace: 'shop', name: 'other', annotations: basic },
+      };
+      expectFailure(diff([SERVICE, guarded], [], [alsoClosed], options), 'cannot use Secret shop/users');
       const calling = ingress({
         'nginx.ingress.kubernetes.io/auth-url': 'http://auth.shop.svc.cluster.local/',
       });
