@@ -11,6 +11,7 @@ import { type ObjectProblem, plannedProblems } from '../../control-plane/plannin
 import type { Translation } from '../../control-plane/translation/translation.js';
 import { objectId, routeId } from '../../operations/diagnostics/object-ids.js';
 import { describeObjectKey, parseObjectKey } from '../../shared/formats/object-keys.js';
+import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import type { Inconclusive } from '../diff/finding.js';
 import { memoized } from '../diff/settings.js';
 import { contentOf } from './unserved-changes.js';
@@ -43,18 +44,35 @@ export function unknownReferences(
     });
 }
 
-/** The routes and Ingresses from which a changed one can take requests, because their hostnames cover its own. */
+/** The routes and Ingresses whose hostnames cover one on which a route changes, appears or disappears. */
 function routesBesideChanges(
   translations: readonly Translation[],
   isChanged: (id: string) => boolean,
 ): ReadonlySet<string> {
-  const hosts = translations
-    .flatMap(({ configuration }) => [...configuration.virtualHosts])
-    .map(({ hostname, routes }) => ({ hostname, ids: routes.map(routeId) }));
-  const covering = new Set(
-    hosts.filter(({ ids }) => ids.some(isChanged)).flatMap(({ hostname }) => hostnameChain(hostname)),
+  const sides = translations.map(({ configuration }) => routesByHostname(configuration));
+  const keysBySide = sides.map((side) => new Set(side.map(({ hostname, id }) => `${hostname} ${id}`)));
+  const changed = sides
+    .flat()
+    .filter(
+      ({ hostname, id }) => isChanged(id) || !keysBySide.every((keys) => keys.has(`${hostname} ${id}`)),
+    );
+  const covering = new Set(changed.flatMap(({ hostname }) => hostnameChain(hostname)));
+  return new Set(sides.flat().flatMap(({ hostname, id }) => (covering.has(hostname) ? id : [])));
+}
+
+function routesByHostname({
+  virtualHosts,
+  listeners,
+}: ProxyConfiguration): readonly { readonly hostname: string; readonly id: string }[] {
+  const streams = listeners
+    .flatMap(({ servers }) => servers)
+    .map(({ hostname, application }) => ({
+      hostname,
+      routes: application.type === 'http' || application.route === undefined ? [] : [application.route],
+    }));
+  return [...virtualHosts, ...streams].flatMap(({ hostname, routes }) =>
+    routes.map((key) => ({ hostname, id: routeId(key) })),
   );
-  return new Set(hosts.filter(({ hostname }) => covering.has(hostname)).flatMap(({ ids }) => ids));
 }
 
 /** Backends do not count, because their Services are usually in the same files as their routes. */
