@@ -114,7 +114,10 @@ function servingPort(
 ): number {
   const rankOf = (result: Answer | RequestFault): number => {
     if (typeof result === 'string') return 0;
-    const namesHost = virtualHosts.some(({ key, hostname }) => key === result.virtualHost && hostname !== '');
+    // In a team's view, the hosts of other teams have no routes, and must not select their port.
+    const namesHost = virtualHosts.some(
+      ({ key, hostname, routes }) => key === result.virtualHost && hostname !== '' && routes.length > 0,
+    );
     return (namesHost ? 2 : 0) + (result.routeId === undefined ? 0 : 1);
   };
   const ranked = listeners.map((one) => ({ port: one.publicPort ?? one.port, rank: rankOf(resultOn(one)) }));
