@@ -65,6 +65,7 @@ function routesByHostname({
   listeners,
 }: ProxyConfiguration): readonly { readonly hostname: string; readonly id: string }[] {
   const streams = listeners
+    .filter(({ protocol }) => protocol === 'tls')
     .flatMap(({ servers }) => servers)
     .map(({ hostname, application }) => ({
       hostname,
