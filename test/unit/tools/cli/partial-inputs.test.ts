@@ -229,6 +229,51 @@ describe('commands with a part of a cluster', () => {
       expectFailure(diff([SERVICE], [calling], [ingress({})], options), 'cannot use Service shop/auth');
     });
 
+    describe('beside an Ingress whose login Secret is missing', () => {
+      const annotations = k8s.nginxAnnotations({ 'auth-type': 'basic', 'auth-secret': 'users' });
+      const closed = (rule: object): object => k8s.ingress('shop/web', { rules: [rule] }, { annotations });
+      const SHOP = k8s.ingressRule('shop.test', 'web');
+      const streams = (protocol: string, fields: object = {}): object =>
+        k8s.gateway('shop/streams', [{ name: 'stream', port: 8443, protocol, ...fields }]);
+      const streamRoute = (kind: string, fields: object = {}): object =>
+        k8s.manifest(kind, 'shop/stream', {
+          parentRefs: [{ name: 'streams' }],
+          rules: [k8s.ruleTo('web')],
+          ...fields,
+        });
+      const adding = (added: object, unchanged: readonly object[]): Report =>
+        diff([k8s.gatewayClass(), k8s.ingressClass(), SERVICE, ...unchanged], [], [added], {
+          config: file('config.yaml', [
+            { kubernetes: { ingress: { controllers: ['k8s.io/ingress-nginx'] } } },
+          ]),
+        });
+
+      it('is inconclusive if an unchanged Ingress joins the host through its class', () => {
+        const other = k8s.ingress('shop/other', {
+          rules: [k8s.ingressRule('shop.test', 'web', '/admin')],
+          ingressClassName: 'second',
+        });
+        expectFailure(
+          adding(k8s.ingressClass('second'), [closed(SHOP), other]),
+          'cannot use Secret shop/users',
+        );
+      });
+
+      it('is inconclusive if a TLSRoute joins the host, and not if it has another', () => {
+        const unchanged = [closed(SHOP), streams('TLS', { tls: { mode: 'Passthrough' } })];
+        const routeOn = (host: string): object => streamRoute('TLSRoute', { hostnames: [host] });
+        expectFailure(adding(routeOn('shop.test'), unchanged), 'cannot use Secret shop/users');
+        expect(adding(routeOn('blog.test'), unchanged).exitCode).to.equal(0);
+      });
+
+      it('passes a new TCPRoute, even if the Ingress has no host', () => {
+        const unchanged = [closed({ ...SHOP, host: undefined }), streams('TCP')];
+        const { text, exitCode } = adding(streamRoute('TCPRoute'), unchanged);
+        expect(text).to.contain('TCPRoute shop/stream');
+        expect(exitCode).to.equal(0);
+      });
+    });
+
     it('is inconclusive if a served route gains a parent that is missing', () => {
       const both = k8s.httpRoute('shop/web', EDGE, [k8s.ruleTo('web')], {
         hostnames: ['shop.test'],
