@@ -74,6 +74,10 @@ export const TRAFFIC_SECTIONS: PolicySections = {
   },
   requestBody: { example: 'maxSize: 10Mi', guide: 'guides/rate-limits.md#limit-the-request-body-size' },
   compression: { example: 'codings: [br, gzip]', guide: 'guides/compression.md' },
+  grpcWeb: {
+    example: 'allowOrigins: [https://shop.example.com]',
+    guide: 'guides/backend-protocols.md#grpc-web',
+  },
   errorPages: {
     example: '- { statuses: [5xx], body: Please try again. }',
     guide: 'guides/error-pages.md',

@@ -67,10 +67,11 @@ spec:
                     has(self.requestBody) || has(self.responseRate) || has(self.authentication) ||
                     has(self.waf) || has(self.filters) || has(self.errorPages) || has(self.mirror) ||
                     has(self.answer) || has(self.requestRewriter) || has(self.responseRewriter) ||
-                    has(self.compression) || has(self.redirects) || has(self.telemetry) || has(self.phase))"
+                    has(self.compression) || has(self.grpcWeb) || has(self.redirects) || has(self.telemetry)
+                    || has(self.phase))"
                   message: a Service must not be the target of nginx, ipACL, geoIP, denyHeaders, rateLimits, requestBody,
                     responseRate, authentication, waf, filters, errorPages, mirror, answer, requestRewriter,
-                    responseRewriter, compression, redirects, telemetry, phase
+                    responseRewriter, compression, grpcWeb, redirects, telemetry, phase
               type: object
               properties:
                 targetRefs:
@@ -2103,6 +2104,28 @@ spec:
                       maxLength: 32
                       pattern: ^[0-9]+(\.[0-9]+)?(k|K|M|G|Ki|Mi|Gi)?$
                       type: string
+                grpcWeb:
+                  description: Translates gRPC-Web calls from browsers to gRPC. Other requests are not affected.
+                  x-kubernetes-validations:
+                    - rule: "!has(self.allowCredentials) || !self.allowCredentials || (has(self.allowOrigins) && !('*' in
+                        self.allowOrigins))"
+                      message: allowCredentials requires allowOrigins without "*"
+                  type: object
+                  properties:
+                    allowOrigins:
+                      description: The origins whose pages may call, as in a CORS filter. Without this field, the rule's CORS filter
+                        decides.
+                      maxItems: 64
+                      x-kubernetes-list-type: atomic
+                      type: array
+                      items:
+                        minLength: 1
+                        maxLength: 253
+                        pattern: (^\*$)|(^(http(s)?):\/\/(((\*\.)?([a-zA-Z0-9\-]+\.)*[a-zA-Z0-9-]+|\*)(:([0-9]{1,5}))?)$)
+                        type: string
+                    allowCredentials:
+                      description: Lets those pages send cookies. Defaults to false.
+                      type: boolean
                 redirects:
                   description: How RequestRedirect filters build the Location header.
                   type: object

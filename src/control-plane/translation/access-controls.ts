@@ -65,6 +65,8 @@ interface Guards {
   readonly allowsFilters?: boolean | undefined;
   /** The route serves nothing but ACME HTTP-01 tokens. */
   readonly isChallengeSolver?: boolean;
+  /** Whether the upstream with this key speaks HTTP/2. */
+  readonly isHttp2: (upstream: string) => boolean;
 }
 
 /** Gives each rule its steps, with the controls of its class, Gateway and route. No level overrides another. */
@@ -86,10 +88,11 @@ export function guardRules(
     ...(guards.detecting?.includes(key) === true && { isDetecting: true }),
   }));
   const policiesOf = new Map(ofPolicies.map((traffic) => [traffic.index, traffic]));
-  const guarded = rules.map((rule): HttpRule => {
-    if (rule.refusal) return rule;
-    const traffic: Omit<RuleTraffic, 'index'> = policiesOf.get(rule.index) ?? { policies: [], levels: [] };
+  const guarded = rules.map((plain): HttpRule => {
+    const traffic: Omit<RuleTraffic, 'index'> = policiesOf.get(plain.index) ?? { policies: [], levels: [] };
     const { policies, levels } = traffic;
+    const rule = withGrpcWeb(plain, policies, guards);
+    if (rule.refusal) return rule;
     const extensions = extensionsOf(rule, guards);
     const refusal = refusalOf(traffic) ?? filterRefusalOf(extensions, policies, guards);
     if (refusal !== undefined) return closeRule(rule, refusal);
@@ -285,11 +288,12 @@ function isExempt({ matches }: HttpRule, { settings }: TricksterTrafficNode): bo
  * Invariant 6: fail closed. A client that would have been denied must not get in because the control is
  * unusable.
  */
-export function closeRule({ index, name, matches, location }: HttpRule, reason: string): HttpRule {
+export function closeRule({ index, name, matches, location, grpcWeb }: HttpRule, reason: string): HttpRule {
   return {
     index,
     ...(name !== undefined && { name }),
     ...(location && { location }),
+    ...(grpcWeb && { grpcWeb }),
     matches,
     filters: [],
     backends: [],
@@ -357,6 +361,23 @@ function withPathDecoding(rule: HttpRule, policies: readonly TricksterTrafficNod
 
 function isPathRedirect(filter: HttpFilter): boolean {
   return filter.type === 'redirect' && (filter.scheme ?? filter.hostname ?? filter.port) === undefined;
+}
+
+/**
+ * The most specific policy decides as a whole, so that its origins never get the credentials that another policy allows.
+ * A rule that fails closed keeps the setting, because its refusal must reach browsers too.
+ */
+function withGrpcWeb(
+  rule: HttpRule,
+  policies: readonly TricksterTrafficNode[],
+  { isHttp2 }: Guards,
+): HttpRule {
+  const grpcWeb = policies.findLast(({ settings }) => settings.grpcWeb)?.settings.grpcWeb;
+  if (!grpcWeb) return rule;
+  // gRPC needs HTTP/2. Other backends may speak gRPC-Web themselves, and a policy on their Gateway must not break that.
+  const upstreams = rule.backends.flatMap(({ upstream }) => upstream ?? []);
+  if (upstreams.length > 0 && !upstreams.some(isHttp2)) return rule;
+  return { ...rule, grpcWeb: { allowCredentials: false, ...grpcWeb } };
 }
 
 type Group = 'compression' | 'redirects' | 'telemetry';

@@ -72,6 +72,9 @@ export class UpstreamNames {
     return sortedBy(this.#requests.values(), ({ key }) => key);
   }
 
+  /** Whether an upstream that was named here speaks HTTP/2. */
+  readonly isHttp2 = (key: string): boolean => this.#requests.get(key)?.protocol === 'h2c';
+
   /** For HTTPRoutes: appProtocol decides (GEP-1911), unless a policy does. */
   http(target: BackendTarget, settings?: MergedSettings, added?: BackendSettings): string {
     const protocol = settings?.protocol ?? (target.protocol === 'h2c' ? 'http2' : 'http1');

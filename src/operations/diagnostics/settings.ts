@@ -21,7 +21,7 @@ const PUBLIC_FIELDS: readonly RegExp[] = [
   /^(key|strip|freshness|stale|collapse|limits|timeSeries)\./,
   /^bypass\.(requestCacheControl|allowFrom|cookies|exceptCookies|requestCookies|setCookie)$/,
   /^(cors\.mode|invalidation\.(tagHeaders|onRollout)|invalidation\.purgeRequests\.allowFrom)$/,
-  /^(compression|redirects|telemetry|retryConstraint)\./,
+  /^(compression|grpcWeb|redirects|telemetry|retryConstraint)\./,
   /^backends\.(balancing|concurrency|ejection|failover|retry|sessionCookie)\./,
   /^backends\.(routingMode|protocol|proxyProtocol|connectTimeout|sendTimeout|keepAlive|http2Connections|slowStart|panicThreshold)$/,
   /^backends\.healthCheck\.(interval|timeout|failureThreshold|recoveryThreshold|http\.(method|expectedStatuses))$/,

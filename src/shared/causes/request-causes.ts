@@ -129,6 +129,11 @@ export const REQUEST_CAUSES = {
     text: 'the request body is too large',
     fix: 'Raise the setting that the response names.',
   },
+  'grpc-web-malformed': {
+    status: 400,
+    text: 'the gRPC-Web body is malformed',
+    fix: 'Correct the client. The body must consist of whole messages, in base64 if its type is `application/grpc-web-text`.',
+  },
   'cpu-limit': {
     status: 503,
     text: 'the request took too much CPU time',

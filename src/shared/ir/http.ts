@@ -76,6 +76,7 @@ export interface HttpRule {
   readonly timeouts: HttpTimeouts;
   readonly retry?: RetryPolicy;
   readonly compression?: Compression;
+  readonly grpcWeb?: GrpcWeb;
   /**
    * It also takes the requests whose path matches once it is decoded, as in nginx. This marks the rules of ingress-nginx
    * classes, also after `migrate`, so their affinity, redirects and error pages follow ingress-nginx too.
@@ -109,6 +110,13 @@ export interface IngressLocation {
   readonly upstream: string;
   /** The upstream name of the canary, if the last backend of the rule is one. */
   readonly canary?: string;
+}
+
+/** The rule translates gRPC-Web calls to gRPC. */
+export interface GrpcWeb {
+  /** As in a CORS filter. Without it, the rule's filters decide about other origins. */
+  readonly allowOrigins?: readonly string[];
+  readonly allowCredentials: boolean;
 }
 
 /** Which responses are compressed on their way to the client. */

@@ -183,6 +183,7 @@ export class Behaviors {
       timeouts,
       retry,
       compression,
+      grpcWeb,
       sessionPersistence,
       balancingKey,
       isUnlogged,
@@ -222,6 +223,7 @@ export class Behaviors {
         retries: new Map([...this.#settings({ ...retry }), ...this.#perBackend(backends, budgetOf)]),
         failover: this.#settings({ failover: rule.failover && standbyNamesOf(rule) }),
         compression: this.#settings({ ...compression }),
+        'gRPC-Web': this.#settings({ grpcWeb }),
         'session persistence': this.#settings({ sessionPersistence, balancingKey }),
         'backend settings': this.#perBackend(backends, ({ upstream = '' }) => this.#upstream(upstream)),
         // The keys name policies, so only the levels are compared.

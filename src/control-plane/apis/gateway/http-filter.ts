@@ -49,20 +49,16 @@ export const UrlRewriteSchema = Type.Object({
 });
 export type UrlRewrite = Described<typeof UrlRewriteSchema>;
 
+export const CorsOriginSchema = Type.String({
+  minLength: 1,
+  maxLength: 253,
+  pattern: '(^\\*$)|(^(http(s)?):\\/\\/(((\\*\\.)?([a-zA-Z0-9\\-]+\\.)*[a-zA-Z0-9-]+|\\*)(:([0-9]{1,5}))?)$)',
+  form: 'an origin such as "https://shop.example.com" or "https://*.example.com", or "*"',
+});
+
 /** GEP-1767. `maxAge` is in seconds. */
 export const CorsSchema = Type.Object({
-  allowOrigins: Type.Optional(
-    setList(
-      Type.String({
-        minLength: 1,
-        maxLength: 253,
-        pattern:
-          '(^\\*$)|(^(http(s)?):\\/\\/(((\\*\\.)?([a-zA-Z0-9\\-]+\\.)*[a-zA-Z0-9-]+|\\*)(:([0-9]{1,5}))?)$)',
-        form: 'an origin such as "https://shop.example.com" or "https://*.example.com", or "*"',
-      }),
-      { maxItems: 64 },
-    ),
-  ),
+  allowOrigins: Type.Optional(setList(CorsOriginSchema, { maxItems: 64 })),
   allowCredentials: Type.Optional(Type.Boolean()),
   allowMethods: Type.Optional(setList(openOneOf([...HTTP_METHODS, '*']), { maxItems: 9 })),
   allowHeaders: Type.Optional(setList(headerName(), { maxItems: 64 })),

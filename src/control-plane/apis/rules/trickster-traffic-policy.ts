@@ -1,6 +1,10 @@
 import { controlFieldsOf } from '../../../controls/definitions.js';
 import { FAILOVER_WHILE_WAITING } from '../policy/traffic/backends.js';
-import { ROUTE_FIELDS, type TricksterTrafficPolicy } from '../policy/traffic/trickster-traffic-policy.js';
+import {
+  CREDENTIALS_WITHOUT_ORIGINS,
+  ROUTE_FIELDS,
+  type TricksterTrafficPolicy,
+} from '../policy/traffic/trickster-traffic-policy.js';
 import { type FieldProblem, itemPath } from '../validation/field-problem.js';
 import { problemWhen } from './rule.js';
 
@@ -19,6 +23,16 @@ export function* trafficPolicyProblems(policy: TricksterTrafficPolicy): Generato
     failover !== undefined && concurrency?.waitForEndpoints === true,
     'spec.backends',
     FAILOVER_WHILE_WAITING,
+  );
+  yield* grpcWebOrigins(policy);
+}
+
+function* grpcWebOrigins({ spec }: TricksterTrafficPolicy): Generator<FieldProblem> {
+  const { allowCredentials = false, allowOrigins = ['*'] } = spec.grpcWeb ?? {};
+  yield* problemWhen(
+    allowCredentials && allowOrigins.includes('*'),
+    'spec.grpcWeb',
+    CREDENTIALS_WITHOUT_ORIGINS,
   );
 }
 

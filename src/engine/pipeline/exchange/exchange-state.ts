@@ -4,7 +4,14 @@ import type { InboundBody } from './body/inbound-body.js';
 import type { DownstreamStream } from './downstream/downstream.js';
 import type { Termination } from './exchange-record.js';
 import type { ExchangeServices } from './exchange-services.js';
-import type { BackendEntry, Exchange, FailoverFacts, InboundExchange, RuleEntry } from './exchange.js';
+import type {
+  BackendEntry,
+  Exchange,
+  FailoverFacts,
+  InboundExchange,
+  RuleEntry,
+  TranslatedExchange,
+} from './exchange.js';
 import type { Tunnel } from './tunnel.js';
 import type { ExchangeClock } from './exchange-clock.js';
 
@@ -40,7 +47,10 @@ export interface LastFailure extends Pick<ExchangeState, 'backend' | 'endpoint' 
  * log record, which steps and caches only read.
  */
 export interface ExchangeState
-  extends Writable<Exchange>, Pick<InboundExchange, 'onRequestAbort' | 'onResponseDrain'> {
+  extends
+    Writable<Exchange>,
+    Pick<InboundExchange, 'onRequestAbort' | 'onResponseDrain'>,
+    Pick<TranslatedExchange, 'decodeBody'> {
   readonly services: ExchangeServices;
   /** The client's stream, or a substitute once the client has disconnected. */
   stream: DownstreamStream;

@@ -20,6 +20,7 @@ import type { FileSpan, WriteOutcome } from '../../transport/transport.js';
 import type { BackendCheck } from './backend/backend-checks.js';
 import type { RuleFailover } from './backend/failover-order.js';
 import type { BodyChunk } from './body/body-chunk.js';
+import type { BodyDecoder } from './body/inbound-body.js';
 import type { ResponsePace } from './body/byte-allowance.js';
 import type { Caller } from './authentication/caller.js';
 import type { Credentials } from './authentication/credentials.js';
@@ -347,6 +348,18 @@ export interface InboundExchange {
  */
 export type BodyFilter = (stream: DownstreamStream) => DownstreamStream;
 
+/** Lets a rule serve clients of another protocol than its backends speak. */
+export interface ProtocolTranslator {
+  /** Runs before the rule's steps. Returns false if it has responded. */
+  admit(exchange: TranslatedExchange): boolean;
+}
+
+export interface TranslatedExchange extends StepExchange, Pick<Exchange, 'isHeldUp'> {
+  stream: DownstreamStream;
+  /** Decodes the request body from its first byte. Returns false if it is malformed, and refuses the request then. */
+  decodeBody(decoder: BodyDecoder): boolean;
+}
+
 /** The result of routing: a rule, and how the request's path matched it. */
 export interface RouteEntry {
   readonly rule: RuleEntry;
@@ -369,6 +382,7 @@ export interface RuleEntry extends RuleInfo {
    * which credentials the rule's authenticators read.
    */
   readonly claimCredentials?: ((exchange: PipelineExchange) => void) | undefined;
+  readonly translator?: ProtocolTranslator | undefined;
   /** Undefined if the rule has no access control. */
   readonly guards?: RuleGuards | undefined;
   /** The steps in the order in which they run. Empty for a rule without filters or policies. */

@@ -11,7 +11,7 @@ import { type BackendQuota, BACKEND_QUOTA } from './backend/backend-quota.js';
 import { BodyChunk } from './body/body-chunk.js';
 import type { ResponsePace } from './body/byte-allowance.js';
 import { DetachedStream } from './body/detached-stream.js';
-import { InboundBody, NO_BODY } from './body/inbound-body.js';
+import { type BodyDecoder, InboundBody, NO_BODY } from './body/inbound-body.js';
 import { keepUnattendedUpload } from './body/unattended-uploads.js';
 import type { Caller } from './authentication/caller.js';
 import type { Client } from './client-address/client.js';
@@ -384,9 +384,28 @@ export class HttpExchange implements ExchangeState, InboundExchange {
     if (this.body.collect(limit, done)) this.resumeBody();
   }
 
+  decodeBody(decoder: BodyDecoder): boolean {
+    const failure = this.body.decodeWith(decoder);
+    if (failure) this.fail(failure);
+    return !failure;
+  }
+
   onRequestData(chunk: BodyChunk): WriteOutcome {
     if (this.closed || this.response.awaitsPage) return WRITTEN;
     if (this.tunnel) return this.#sendIntoTunnel(this.tunnel, chunk);
+    const decoded = this.body.decoder ? this.#decode(this.body.decoder, chunk) : chunk;
+    return decoded ? this.#receive(decoded) : WRITTEN;
+  }
+
+  /** Returns undefined if the body is malformed, and ends the request then. */
+  #decode(decoder: BodyDecoder, chunk: BodyChunk): BodyChunk | undefined {
+    const decoded = decoder.decode(chunk);
+    if (decoded instanceof BodyChunk) return decoded;
+    this.response.breakOff(decoded, 'gateway');
+    return undefined;
+  }
+
+  #receive(chunk: BodyChunk): WriteOutcome {
     const { fetch } = this;
     // Read the stream before `receive`. A step that collects the body may start the first attempt inside that
     // call, and the chunk would then be sent twice.
@@ -409,6 +428,7 @@ export class HttpExchange implements ExchangeState, InboundExchange {
 
   onRequestTrailers(trailers: Fields): void {
     if (this.closed || this.response.awaitsPage) return;
+    if (this.body.decoder && !this.#decode(this.body.decoder, new BodyChunk().clear(true))) return;
     // Read the stream first: an attempt that starts inside `receiveTrailers` sends the trailers itself.
     const upstream = this.#fetch?.stream;
     this.body.receiveTrailers(trailers.toList(), new BodyChunk().clear(true));

@@ -44,17 +44,17 @@ export class CorsPolicy {
 
   /** Responds to preflights. */
   readonly requestStep: RequestStep = {
-    run: (exchange) => (isPreflight(exchange.request) ? this.#respondToPreflight(exchange) : CONTINUE),
+    run: (exchange) => (isPreflight(exchange.request) ? this.respondToPreflight(exchange) : CONTINUE),
   };
 
   /** Marks the responses to other requests. */
   readonly responseStep: ResponseStep = {
     run: ({ request }, head) => {
-      if (!isPreflight(request)) this.#decorate(request, head.fields);
+      if (!isPreflight(request)) this.decorate(request.fields.get('origin'), head.fields);
     },
   };
 
-  #respondToPreflight(exchange: StepExchange): StepOutcome {
+  respondToPreflight(exchange: StepExchange): StepOutcome {
     const { fields } = exchange.request;
     const response = new FieldList();
     const origin = fields.get('origin');
@@ -80,10 +80,11 @@ export class CorsPolicy {
     return RESPONDED;
   }
 
-  #decorate(request: RequestHead, fields: Fields): void {
+  /** Replaces the CORS headers of a response. */
+  decorate(origin: string | undefined, fields: Fields): void {
     for (const name of OURS) fields.remove(name);
     if (!this.#anyOrigin) addVary(fields, 'Origin');
-    if (!this.#allowOrigin(request.fields.get('origin'), fields)) return;
+    if (!this.#allowOrigin(origin, fields)) return;
     const expose = this.#expose === '*' && this.#cors.allowCredentials ? namesOf(fields) : this.#expose;
     addUnlessEmpty(fields, 'access-control-expose-headers', expose);
   }

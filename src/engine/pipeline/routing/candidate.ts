@@ -5,6 +5,7 @@ import { compareText } from '../../../shared/util/collections/collections.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 import type { Fields } from '../exchange/message/fields.js';
 import { isPreflight } from '../filters/cors.js';
+import { announcedHeaders, announcesGrpcWeb, toGrpcType } from '../grpc-web/content-types.js';
 import { compilePattern, PathPattern } from './pattern.js';
 import { queryParam } from './query-string.js';
 
@@ -59,11 +60,32 @@ export function spellingsOf(match: HttpMatch, rule: HttpRule): readonly HttpMatc
   return value === path.value ? [match] : [match, { ...match, path: { ...path, value } }];
 }
 
-function compilePredicate({ rule, match }: MatchSource): Predicate | undefined {
+function compilePredicate({ route, rule, match }: MatchSource): Predicate | undefined {
+  const holds = compileConditions(match, rule);
+  if (!holds || !rule.grpcWeb?.allowOrigins) return holds;
+  // The preflight of a gRPC-Web call has only the names of the call's headers. It reaches no step and no backend.
+  const queries = match.queryParams.map(queryPredicate);
+  const headers = match.headers.map((header) => ({ name: header.name, isMet: headerPredicate(header) }));
+  const matchesCall: Predicate = (request) => {
+    const announced = announcedHeaders(request);
+    return (
+      (match.method ?? 'POST') === 'POST' &&
+      queries.every((isMet) => isMet(request)) &&
+      headers.every(({ name, isMet }) => announced.includes(name) || isMet(request))
+    );
+  };
+  const isGrpcRoute = route.kind === 'GRPCRoute';
+  return (request) => (announcesGrpcWeb(request, isGrpcRoute) ? matchesCall(request) : holds(request));
+}
+
+function compileConditions(match: HttpMatch, rule: HttpRule): Predicate | undefined {
   const { method, headers, queryParams } = match;
   const predicates: Predicate[] = [];
   if (method !== undefined) predicates.push(methodPredicate(method, rule));
-  for (const header of headers) predicates.push(headerPredicate(header));
+  for (const header of headers)
+    predicates.push(
+      rule.grpcWeb && header.name === 'content-type' ? callTypePredicate(header) : headerPredicate(header),
+    );
   for (const param of queryParams) predicates.push(queryPredicate(param));
   const [first, ...others] = predicates;
   return first && others.length > 0 ? (request) => predicates.every((holds) => holds(request)) : first;
@@ -86,6 +108,15 @@ function headerPredicate(match: ValueMatch): Predicate {
   return ({ fields }) => {
     const actual = combinedValue(fields, name);
     return actual !== undefined && holds(actual);
+  };
+}
+
+/** A gRPC-Web call also matches with the content type that it has after translation. */
+function callTypePredicate(match: ValueMatch): Predicate {
+  const holds = compileValue(match);
+  return ({ method, fields }) => {
+    const type = combinedValue(fields, 'content-type');
+    return type !== undefined && (holds(type) || (method === 'POST' && holds(toGrpcType(type))));
   };
 }
 

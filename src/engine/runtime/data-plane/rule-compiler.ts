@@ -27,6 +27,7 @@ import {
   type FilterServices,
   NO_FILTERS,
 } from '../../pipeline/filters/compile-filters.js';
+import { GrpcWebTranslator } from '../../pipeline/grpc-web/grpc-web-translator.js';
 import { SessionAffinity } from '../../pipeline/filters/session-affinity.js';
 import type { SessionTokens } from '../../pipeline/filters/session-token.js';
 import { BackendFailover } from '../../backends/upstream/backend-failover.js';
@@ -78,6 +79,7 @@ export class RuleCompiler {
     return {
       refusal: rule.refusal,
       claimCredentials,
+      translator: rule.grpcWeb && new GrpcWebTranslator(rule.grpcWeb, route.kind === 'GRPCRoute'),
       requestMs: timeouts.requestMs ?? 0,
       requestSteps,
       affinity: affinityOf(rule, route, backends.entries, this.#services),

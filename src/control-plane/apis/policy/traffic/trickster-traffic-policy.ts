@@ -6,6 +6,7 @@ import { flag } from '../../../../controls/schema-parts.js';
 import { atomicList, type Described, namespaced, oneOf } from '../../schema.js';
 import { size } from '../cache-policy-parts.js';
 import { groupsOf, HAS_TARGETS, policyTargets } from '../policy-targets.js';
+import { CorsOriginSchema } from '../../gateway/http-filter.js';
 import { backends } from './backends.js';
 
 /** Which responses are compressed. */
@@ -29,6 +30,32 @@ const compression = Type.Optional(
       minSize: size('Bodies known to be smaller are not compressed. Defaults to 256 bytes.'),
     },
     { description: 'Compresses responses for clients that accept it.' },
+  ),
+);
+
+export const CREDENTIALS_WITHOUT_ORIGINS = 'allowCredentials requires allowOrigins without "*"';
+
+const grpcWeb = Type.Optional(
+  Type.Object(
+    {
+      allowOrigins: Type.Optional(
+        atomicList(CorsOriginSchema, {
+          maxItems: 64,
+          description:
+            "The origins whose pages may call, as in a CORS filter. Without this field, the rule's CORS filter decides.",
+        }),
+      ),
+      allowCredentials: flag('Lets those pages send cookies. Defaults to false.'),
+    },
+    {
+      description: 'Translates gRPC-Web calls from browsers to gRPC. Other requests are not affected.',
+      'x-kubernetes-validations': [
+        {
+          rule: "!has(self.allowCredentials) || !self.allowCredentials || (has(self.allowOrigins) && !('*' in self.allowOrigins))",
+          message: CREDENTIALS_WITHOUT_ORIGINS,
+        },
+      ],
+    },
   ),
 );
 
@@ -77,6 +104,7 @@ const accessControls = policySchemas(CONTROLS, ['access', 'filter']);
 const routeSettings = {
   ...policySchemas(CONTROLS, ['errors', 'dispatch', 'request', 'response']),
   compression,
+  grpcWeb,
   redirects,
   telemetry,
   phase,

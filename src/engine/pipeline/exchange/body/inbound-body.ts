@@ -1,5 +1,6 @@
 import { BodyStore } from './body-store.js';
 import type { RequestBodyTap } from '../exchange.js';
+import type { Failure } from '../gateway-responses/failure.js';
 import type { Fields } from '../message/fields.js';
 import { BodyChunk } from './body-chunk.js';
 
@@ -29,6 +30,12 @@ interface BodyOwner {
  */
 export type Retention = 'required' | 'for-retry' | 'none';
 
+/** Changes a request body before anything else reads it. */
+export interface BodyDecoder {
+  /** The result is the given chunk, or one whose bytes are never reused. */
+  decode(chunk: BodyChunk): BodyChunk | Failure;
+}
+
 /**
  * The incoming body of one request. It buffers the bytes that arrive before a backend is ready and those that
  * a retry may need, and passes chunks to mirrors.
@@ -41,6 +48,8 @@ export class InboundBody {
   trailers: Fields | undefined = undefined;
   /** The request was held back while its body was collected. */
   wasCollected = false;
+  /** Chunks pass through it before `receive` gets them. */
+  decoder: BodyDecoder | undefined = undefined;
   /** The chunk that arrived with the head. It is valid only during `HttpExchange.begin`. */
   #first: BodyChunk | undefined;
   /** A copy of the body from its first byte. Undefined once any part has been dropped. */
@@ -69,6 +78,23 @@ export class InboundBody {
     if (!this.#first) return;
     if (this.#first.length > 0) this.keepFirst();
     this.#first = undefined;
+  }
+
+  /** Replaces what has arrived with its decoded form. No backend may have received any of it. */
+  decodeWith(decoder: BodyDecoder): Failure | undefined {
+    if (this === NO_BODY) return undefined;
+    this.decoder = decoder;
+    const arrived = new BodyChunk();
+    this.fill(arrived);
+    arrived.last = this.done;
+    const decoded = decoder.decode(arrived);
+    if (!(decoded instanceof BodyChunk)) return decoded;
+    if (decoded === arrived) return undefined;
+    this.bytes = decoded.length;
+    this.#dropStore();
+    if (this.#first) this.#first = decoded;
+    else this.#keep(decoded);
+    return undefined;
   }
 
   /** Buffers the first part, which is about to be sent, for a retry. */

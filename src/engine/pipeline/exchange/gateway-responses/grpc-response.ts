@@ -64,8 +64,8 @@ export function grpcResponse(failure: Failure): PlainResponseHead {
 
 /**
  * Returns trailers that fail a gRPC call whose response has begun. They are better than a stream reset, which
- * clients report as INTERNAL and do not retry. Returns undefined for other requests, including gRPC-Web,
- * whose clients would take the response for complete.
+ * clients report as INTERNAL and do not retry. Returns undefined for other requests, including untranslated
+ * gRPC-Web, whose clients would take the response for complete.
  */
 export function grpcTrailers(request: RequestHead, failure: Failure): FieldList | undefined {
   const isCall = request.method === 'POST' && request.acceptsTrailers;
@@ -74,6 +74,8 @@ export function grpcTrailers(request: RequestHead, failure: Failure): FieldList 
     : undefined;
 }
 
+/** Clients percent-decode the message (gRPC over HTTP/2, Status-Message), and some fail at a bare `%`. */
 function statusFields(failure: Failure): string[] {
-  return ['grpc-status', String(grpcCodeOf(failure)), 'grpc-message', failure.detail];
+  const message = failure.detail.toWellFormed().replaceAll(/[^ -$&-~]+/g, encodeURIComponent);
+  return ['grpc-status', String(grpcCodeOf(failure)), 'grpc-message', message];
 }

@@ -34,15 +34,15 @@ export interface RequestHead {
    */
   readonly proxyAuthorization?: readonly string[] | undefined;
   /** The length of the body in bytes: 0 if there is none, and -1 if it is unknown until the body ends. */
-  readonly contentLength: number;
+  contentLength: number;
   /** The client's HTTP version. */
   readonly protocol: HttpVersion;
   /** The requested upgrade protocol in lower case (`websocket`), or `''`. */
   readonly upgrade: string;
   /** The client waits for `100 Continue` before it sends the body. */
   readonly expectContinue: boolean;
-  /** The client sent `te: trailers`. */
-  readonly acceptsTrailers: boolean;
+  /** The client sent `te: trailers`, or gets the trailers as gRPC-Web. */
+  acceptsTrailers: boolean;
   /** The uncompressed size of the head in bytes, or 0 if no client sent it. */
   readonly bytes: number;
   /** Keeps the head from being reused for another request until the lease ends. */
@@ -94,7 +94,7 @@ export class PlainRequestHead implements RequestHead {
   readonly protocol: HttpVersion;
   readonly upgrade: string;
   readonly expectContinue: boolean;
-  readonly acceptsTrailers: boolean;
+  acceptsTrailers: boolean;
   readonly bytes: number;
   #authority: string;
   #hostname: string | undefined;

@@ -202,7 +202,7 @@ export class RequestStages {
     fields.recordRemovals();
     if (proxyAuthorization) fields.setRemovedValues(PROXY_AUTHORIZATION, proxyAuthorization);
     rule.claimCredentials?.(exchange);
-    if (!this.#isAdmitted(route)) return;
+    if (rule.translator?.admit(exchange) === false || !this.#isAdmitted(route)) return;
     exchange.startClock(rule);
     if (isFirst) addRequestFields(exchange.request, exchange.context);
     this.#advance();

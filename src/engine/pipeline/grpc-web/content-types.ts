@@ -1,0 +1,47 @@
+/** The media types of gRPC-Web (PROTOCOL-WEB.md), and the requests that have them. */
+import type { RequestHead } from '../exchange/message/heads.js';
+import { isPreflight } from '../filters/cors.js';
+
+const GRPC_WEB = /^application\/grpc-web(-text)?(?=$|[+;, ])/i;
+const GRPC = /^application\/grpc(?=$|[+;])/;
+
+/** The text format is the binary one in base64. */
+export type GrpcWebFormat = 'binary' | 'text';
+
+/** Undefined unless the value of `Content-Type` or `Accept` begins with a type of gRPC-Web. */
+export function formatOf(mediaType: string | undefined): GrpcWebFormat | undefined {
+  const match = GRPC_WEB.exec(mediaType ?? '');
+  if (!match) return undefined;
+  return match[1] === undefined ? 'binary' : 'text';
+}
+
+/** `application/grpc-web-text+json` → `application/grpc+json`. Other types stay. */
+export function toGrpcType(mediaType: string): string {
+  return mediaType.replace(GRPC_WEB, 'application/grpc');
+}
+
+/** `application/grpc` → `application/grpc-web+proto`. Undefined for a type other than gRPC's. */
+export function toGrpcWebType(mediaType: string, format: GrpcWebFormat): string | undefined {
+  const match = GRPC.exec(mediaType);
+  if (!match) return undefined;
+  const suffix = mediaType.slice(match[0].length) || '+proto';
+  return (format === 'text' ? 'application/grpc-web-text' : 'application/grpc-web') + suffix;
+}
+
+/**
+ * Whether the request is the preflight of a gRPC-Web call. A preflight does not tell the call's content type. An HTTPRoute
+ * may serve other requests too, so there it must announce a header such as `x-grpc-web` or `grpc-timeout`.
+ */
+export function announcesGrpcWeb(request: RequestHead, isGrpcRoute: boolean): boolean {
+  if (!isPreflight(request) || request.fields.get('access-control-request-method') !== 'POST') return false;
+  return isGrpcRoute || announcedHeaders(request).some((name) => /^(?:x-)?grpc-/.test(name));
+}
+
+/** The names in a preflight's `Access-Control-Request-Headers`. */
+export function announcedHeaders({ fields }: RequestHead): readonly string[] {
+  return fields
+    .getAll('access-control-request-headers')
+    .join()
+    .toLowerCase()
+    .split(/[\t ,]+/);
+}

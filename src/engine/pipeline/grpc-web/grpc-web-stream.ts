@@ -1,0 +1,110 @@
+import { FAILED, type WriteOutcome } from '../../transport/transport.js';
+import { BodyChunk } from '../exchange/body/body-chunk.js';
+import { StreamWrapper } from '../exchange/body/stream-wrapper.js';
+import type { DownstreamStream } from '../exchange/downstream/downstream.js';
+import type { Exchange } from '../exchange/exchange.js';
+import { FieldList, type Fields } from '../exchange/message/fields.js';
+import { PlainResponseHead, type ResponseHead } from '../exchange/message/heads.js';
+import type { CorsPolicy } from '../filters/cors.js';
+import { withGrpcPrefix } from '../../../shared/formats/http/grpc-message.js';
+import { type GrpcWebFormat, toGrpcWebType } from './content-types.js';
+import { MessageFrames } from './message-frames.js';
+
+/** PROTOCOL-WEB.md: the flag of the last frame, which has the trailers. */
+const TRAILERS_FLAG = 0x80;
+
+/** 13 is INTERNAL, which gRPC clients report in this case. A gRPC-Web client might take the call for a success. */
+const WITHOUT_STATUS = ['grpc-status', '13', 'grpc-message', 'the backend sent no gRPC status'];
+
+type Call = Pick<Exchange, 'isHeldUp'>;
+
+interface GrpcWebClient {
+  readonly format: GrpcWebFormat;
+  readonly cors: CorsPolicy | undefined;
+  /** As the client sent it, whatever filters do to the request. */
+  readonly origin: string | undefined;
+}
+
+/**
+ * Sends the response to a gRPC call as gRPC-Web, with its trailers in the body. Messages pass as they arrive. A response
+ * that is not gRPC, such as a redirect, passes unchanged.
+ */
+export class GrpcWebStream extends StreamWrapper {
+  readonly #call: Call;
+  readonly #client: GrpcWebClient;
+  /** Set once a gRPC response has begun. */
+  #frames: MessageFrames | undefined = undefined;
+  /** Trailers-Only: the head has the status. */
+  #hasStatus = false;
+
+  constructor(stream: DownstreamStream, call: Call, client: GrpcWebClient) {
+    super(stream);
+    this.#call = call;
+    this.#client = client;
+  }
+
+  sendHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
+    const { format, cors, origin } = this.#client;
+    const own = head.shared ? PlainResponseHead.of(head) : head;
+    const { status, fields } = own;
+    const type = status === 200 ? toGrpcWebType(fields.get('content-type') ?? '', format) : undefined;
+    if (type !== undefined) {
+      fields.set('content-type', type);
+      fields.remove('content-length');
+      fields.remove('trailer');
+    }
+    cors?.decorate(origin, fields);
+    if (type === undefined) return this.stream.sendHead(own, chunk);
+    this.#frames = new MessageFrames();
+    this.#hasStatus = fields.has('grpc-status');
+    return this.stream.sendHead(new PlainResponseHead(status, fields), this.#translate(this.#frames, chunk));
+  }
+
+  override sendData(chunk: BodyChunk): WriteOutcome {
+    return this.stream.sendData(this.#frames ? this.#translate(this.#frames, chunk) : chunk);
+  }
+
+  override sendTrailers(fields: Fields): void {
+    if (!this.#frames) this.stream.sendTrailers(fields);
+    else if (!this.#sendEnd(fields)) this.stream.abort();
+  }
+
+  /** A write that is still pending may use the backend's buffer, which only an abort of the stream lets go. */
+  override abort(errorTrailers?: Fields): void {
+    if (!errorTrailers || this.#call.isHeldUp || !this.#sendEnd(errorTrailers)) this.stream.abort();
+  }
+
+  /** Returns false if the trailers cannot be sent. Within a message, the client would read them as a part of it. */
+  #sendEnd(trailers: Fields): boolean {
+    return (
+      this.#frames?.isAtBoundary === true &&
+      this.stream.sendData(this.#encode(trailersFrame(trailers), true)) !== FAILED
+    );
+  }
+
+  #translate(frames: MessageFrames, chunk: BodyChunk): BodyChunk {
+    frames.read(chunk.buffer, chunk.start, chunk.end);
+    if (chunk.last && !this.#hasStatus && frames.isAtBoundary)
+      return this.#encode(Buffer.concat([chunk.view(), trailersFrame(new FieldList())]), true);
+    return this.#client.format === 'text' ? this.#encode(chunk.view(), chunk.last) : chunk;
+  }
+
+  /** Each chunk of text has its own padding, so that no byte of a message waits for the next chunk. */
+  #encode(bytes: Buffer, isLast: boolean): BodyChunk {
+    const encoded = this.#client.format === 'text' ? Buffer.from(bytes.toString('base64'), 'latin1') : bytes;
+    return new BodyChunk().set(encoded, 0, encoded.length, isLast);
+  }
+}
+
+/** The trailers as the header lines of HTTP/1.1, with names in lower case. */
+function trailersFrame(trailers: Fields): Buffer {
+  let lines = '';
+  const addLine = (name: string, value: string): void => {
+    lines += `${name}:${value}\r\n`;
+  };
+  trailers.forEach(addLine);
+  if (!trailers.has('grpc-status')) new FieldList(WITHOUT_STATUS).forEach(addLine);
+  const frame = withGrpcPrefix(Buffer.from(lines, 'latin1'));
+  frame[0] = TRAILERS_FLAG;
+  return frame;
+}
