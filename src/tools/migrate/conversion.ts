@@ -205,6 +205,8 @@ export class Conversion {
   /** The objects that could not be converted, and without which the rule must not be served. */
   readonly blockers = new Set<KubernetesObject>();
   requestTimeout: string | undefined;
+  /** Envoy Gateway translates the gRPC-Web calls of the rule. */
+  hasGrpcWeb = false;
   /** The Traefik entry point whose Middlewares apply, if the target is a listener. */
   entryPoint: string | undefined;
   readonly workspace: Workspace;

@@ -28,6 +28,7 @@ import {
 } from './conversion.js';
 import type { ConvertedListener } from './copy-gateways.js';
 import { effectivePolicies } from './envoy-gateway/effective-policies.js';
+import { hasGrpcWeb } from './envoy-gateway/grpc-web.js';
 import { withoutVariables } from './envoy-gateway/header-variables.js';
 import { convertRouteFilter } from './envoy-gateway/route-filter.js';
 import { convertPolicy, POLICY_KINDS, type SharedPolicies } from './envoy-gateway/shared-policies.js';
@@ -48,6 +49,8 @@ export interface RuleEnvironment {
   readonly shared: SharedPolicies;
   readonly route: Route;
   readonly listener: ConvertedListener;
+  /** The listeners to which a GRPCRoute attaches. */
+  readonly grpcListeners?: ReadonlySet<OwnedListener['listener']>;
   /** Those that an annotation names. They precede the rule's filters. */
   readonly middlewares?: readonly SourceObject[];
 }
@@ -96,7 +99,7 @@ export function convertRule(rule: Rule, index: number, environment: RuleEnvironm
   const location = { route, conversion, path: `spec.rules[${index}]` };
   conversion.filters.push(...listener.conversion.filters);
   for (const blocker of listener.conversion.blockers) conversion.blockers.add(blocker);
-  const inherited = applyPolicies(rule, conversion, environment);
+  const inherited = applyPoliciesAndGrpcWeb(rule, location, environment);
   closeForOtherPolicies(rule, conversion, environment);
   const backendRefs = rule.backendRefs && convertBackendRefs(rule.backendRefs, location);
   if (listener.implementation === 'Traefik' && route.kind === 'HTTPRoute')
@@ -239,6 +242,22 @@ function joinFilters(ofPolicies: readonly Fields[], ofRule: readonly Fields[]): 
   return joinModifiers(
     [...ofPolicies, ...ofRule].filter((filter) => filter['type'] !== 'CORS' || filter === cors),
   );
+}
+
+/** Like `applyPolicies`. The CORS settings of a SecurityPolicy may name the origins for gRPC-Web. */
+function applyPoliciesAndGrpcWeb(
+  rule: Rule,
+  location: RuleLocation,
+  environment: RuleEnvironment,
+): readonly Fields[] {
+  const { conversion } = location;
+  const { listener, grpcListeners } = environment;
+  const hasGrpcRoute = grpcListeners?.has(listener.listener) === true;
+  conversion.hasGrpcWeb = hasGrpcWeb(rule.backendRefs ?? [], { ...listener, hasGrpcRoute }, location);
+  const inherited = applyPolicies(rule, conversion, environment);
+  if (conversion.hasGrpcWeb && !conversion.policies.some((part) => 'grpcWeb' in part))
+    conversion.addPolicy({ grpcWeb: {} });
+  return inherited;
 }
 
 /** Returns the settings that reach the rule through a policy on its parent or its selector. */

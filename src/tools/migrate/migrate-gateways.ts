@@ -215,8 +215,13 @@ function copyRoutes(
   environment: Omit<RouteEnvironment, 'route'>,
 ): ReadonlyMap<string, readonly string[]> {
   const { workspace } = environment;
+  const grpcListeners = new Set(
+    [...routes].flatMap(([{ kind }, attached]) =>
+      kind === 'GRPCRoute' ? attached.map(({ listener }) => listener) : [],
+    ),
+  );
   const variants = [...routes].flatMap(([route, attached]) =>
-    variantsOf(attached, { ...environment, route }),
+    variantsOf(attached, { ...environment, route, grpcListeners }),
   );
   const ranked = rankRoutes(
     variants.filter(({ attachment }) => implementationOf(attachment.gateway, workspace) === 'Traefik'),

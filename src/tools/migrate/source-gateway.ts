@@ -22,7 +22,6 @@ export const LOST_DEFAULTS: Readonly<Record<Implementation, readonly string[]>> 
   ],
   'Envoy Gateway': [
     'requests have no timeout of 15 s: set timeouts.request',
-    'gRPC-Web is not translated to gRPC',
     'repeated slashes are forwarded, and a path with %2F is not redirected',
     'headers with an underscore in their name are not refused: set nginx.dropUnderscoreHeaders to remove them',
     'backends get no X-Request-Id or X-Envoy-External-Address: if one trusts them, set them with requestRewriter',

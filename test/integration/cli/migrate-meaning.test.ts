@@ -254,7 +254,7 @@ describe('the meaning of routes converted from Envoy Gateway', () => {
     );
     expect(site.report)
       .to.include('gets the text %START_TIME%')
-      .and.to.include('DEFAULT  Envoy Gateway: gRPC-Web');
+      .and.to.include('DEFAULT  Envoy Gateway: requests have no timeout');
   });
 });
 

@@ -16,6 +16,8 @@ export interface ListenerConversion {
   /** The CAs of which clients must present a certificate. */
   readonly clientAuthorities?: readonly Fields[] | undefined;
   readonly hasHttp3: boolean;
+  /** Undefined if the listener's routes decide. */
+  readonly enablesGrpcWeb?: boolean | undefined;
   readonly detection: ClientDetection;
 }
 
@@ -48,6 +50,7 @@ export function convertClientTrafficPolicy(
     tlsOptions: tls ? tlsOptionsOf(tls) : {},
     clientAuthorities: validation && authoritiesOf(validation, protocol),
     hasHttp3,
+    enablesGrpcWeb: spec.child('grpc')?.flag('enableWeb'),
     detection,
   };
 }

@@ -7,6 +7,7 @@ import { compact, ENVOY_GROUP, type Fields, nonEmpty, POLICY_GROUP } from '../co
 import { corsList, FORWARDED_HEADERS } from '../rule-filters.js';
 import type { SpecReader } from '../spec-reader.js';
 import { convertAuthorization, type TokenRequirement } from './authorization.js';
+import { addGrpcWeb } from '../grpc-web-policy.js';
 import { type BackendReference, convertBackend } from './backend.js';
 import { tokenPrefixOf } from '../../../shared/ir/access-control.js';
 
@@ -105,6 +106,13 @@ function bearerAlternative(oidc: SpecReader, tokens: Tokens | undefined): Fields
 }
 
 function convertCors(cors: SpecReader): void {
+  // A GRPCRoute has no CORS filter.
+  if (cors.conversion.hasGrpcWeb && cors.conversion.target.routeKind === 'GRPCRoute') {
+    cors.skip('allowMethods', 'allowHeaders', 'exposeHeaders', 'maxAge');
+    cors.differs('', 'applies only to gRPC-Web calls, which may send and read any header');
+    addGrpcWeb(cors, corsList(cors.texts('allowOrigins')), cors.flag('allowCredentials'));
+    return;
+  }
   const seconds = Math.floor((parseDuration(cors.text('maxAge') ?? '') ?? 0) / 1000);
   cors.addFilter({
     type: 'CORS',

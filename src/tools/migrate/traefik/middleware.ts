@@ -4,6 +4,7 @@ import { printDuration } from '../../../control-plane/ingress/annotations/nginx/
 import { parseDuration } from '../../../shared/util/text/duration.js';
 import { escapeRegex } from '../../../shared/util/text/format-text.js';
 import { type Fields, nonEmpty, POLICY_GROUP } from '../conversion.js';
+import { addGrpcWeb } from '../grpc-web-policy.js';
 import { redirectUrl, rewritePath } from '../regex-snippets.js';
 import { FORWARDED_HEADERS, headerFilter, onlyPrefix, type RuleContext } from '../rule-filters.js';
 import { SpecReader } from '../spec-reader.js';
@@ -41,6 +42,10 @@ const CONVERTERS: Readonly<Record<string, Converter>> = {
   buffering: convertBuffering,
   compress: convertCompress,
   retry: convertRetry,
+  // Traefik lets every allowed origin send cookies.
+  grpcWeb: (reader) => {
+    addGrpcWeb(reader.restricts(false), nonEmpty(reader.texts('allowOrigins')), true);
+  },
 };
 
 /** `depth` and `seen` bound the Middlewares that chains lead to. */
