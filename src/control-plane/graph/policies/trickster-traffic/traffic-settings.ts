@@ -32,7 +32,7 @@ export interface TrafficSettings
 
 interface TrafficReading {
   readonly settings: TrafficSettings;
-  /** Why a reference cannot be resolved. The settings are then empty. */
+  /** Why a reference cannot be resolved. Only `grpcWeb` is then set, so that browsers can read the refusal. */
   readonly unresolved?: Message;
   /** A reference that cannot be resolved, although the settings apply. */
   readonly missing?: Message | undefined;
@@ -58,7 +58,8 @@ export function readTrafficSettings(policy: TricksterTrafficPolicy, scope: Scope
     };
     return { settings, skipped: references.skipped, missing: references.missing };
   } catch (error) {
-    if (error instanceof Unresolved) return { settings: {}, unresolved: detailed(error) };
+    if (error instanceof Unresolved)
+      return { settings: defined({ grpcWeb: spec.grpcWeb }), unresolved: detailed(error) };
     throw error;
   }
 }
