@@ -166,7 +166,7 @@ export class Flow {
     };
     session.on('error', this.#end).on('close', this.#end);
     session.once('remoteSettings', () => {
-      const fields = { ':method': this.#method, ':path': this.#path, ...headers, ...HTTP2_HEADERS[kind] };
+      const fields = { ':method': this.#method, ':path': this.#path, ...HTTP2_HEADERS[kind], ...headers };
       const stream = session.request(fields, { endStream: fields[':method'] === 'GET' });
       const onFields = (received: http2.IncomingHttpHeaders): void => {
         const code = received['grpc-status'];

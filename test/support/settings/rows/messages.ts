@@ -14,6 +14,8 @@ const MIRROR = { backendRef: { name: 'mirror', port: 80 } };
 const COOKIE = { verb: 'cookie' } as const;
 const COMPRESSIBLE = { verb: 'big', headers: { 'accept-encoding': 'gzip' } } as const;
 const GZIP = { codings: ['gzip'] };
+const PAGE_ORIGIN = 'https://page.test';
+const WEB_CALL = { headers: { 'content-type': 'application/grpc-web', origin: PAGE_ORIGIN } };
 const NOT_GRPC = [...STREAM_KINDS, 'grpc'] as const;
 
 const hasSample = backendGets('x-sample', /^yes$/);
@@ -141,6 +143,23 @@ export const MESSAGES: Rows = {
         probe: isCompressed(COMPRESSIBLE),
       },
       minSize: { value: '1', probe: isCompressed({ ...COMPRESSIBLE, verb: 'ok' }) },
+    },
+  },
+  grpcWeb: {
+    value: {},
+    edits: [{}, { allowOrigins: [PAGE_ORIGIN] }],
+    kinds: ['grpc'],
+    probe: backendGets('content-type', /^application\/grpc$/, WEB_CALL),
+    details: {
+      allowOrigins: {
+        value: [PAGE_ORIGIN],
+        probe: clientGets('access-control-allow-origin', /page/, WEB_CALL),
+      },
+      allowCredentials: {
+        base: { allowOrigins: [PAGE_ORIGIN] },
+        value: true,
+        probe: clientGets('access-control-allow-credentials', /true/, WEB_CALL),
+      },
     },
   },
   redirects: {
