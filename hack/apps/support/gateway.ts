@@ -124,13 +124,13 @@ export class Gateway {
   }
 
   /** Starts a Chromium that trusts this gateway and can reach only loopback. It is closed with the test run. */
-  launchChromium(protocol: 'h2' | 'h3' = 'h2'): Promise<Browser> {
+  launchChromium(protocol: 'h2' | 'h3' = 'h2', quicHost = 'shop.example.com'): Promise<Browser> {
     const { publicKey } = new X509Certificate(this.certificate.certificate);
     const keyHash = hash('sha256', publicKey.export({ type: 'spki', format: 'der' }), 'base64');
     return launchChromium(this.#run, 'MAP *.example.com 127.0.0.1, MAP localhost 127.0.0.1', [
       `--ignore-certificate-errors-spki-list=${keyHash}`,
       // Unless it is forced, Chromium uses QUIC only with certificates of public CAs.
-      protocol === 'h3' ? `--origin-to-force-quic-on=shop.example.com:${this.ports.https}` : '--disable-quic',
+      protocol === 'h3' ? `--origin-to-force-quic-on=${quicHost}:${this.ports.https}` : '--disable-quic',
     ]);
   }
 
