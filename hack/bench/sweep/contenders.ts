@@ -1,4 +1,5 @@
 /** Starts the gateway and its peers with the scenarios that they are to serve, each with one worker. */
+import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { stringify } from 'yaml';
@@ -6,9 +7,12 @@ import { freePorts } from '../../../test/support/free-ports.js';
 import { gatewayCommand } from '../../../test/support/launch-gateway.js';
 import * as k8s from '../../../test/support/manifests.js';
 import { MODSECURITY_MODULES } from '../../../test/support/nginx-modsecurity.js';
+import { sendRequest } from '../../../test/support/send-request.js';
+import { waitFor } from '../../../test/support/until.js';
 import { haproxyConfiguration } from '../contenders/haproxy.js';
 import { nginxConfiguration } from '../contenders/nginx.js';
 import { candidateBuild, profiling, untilReady } from '../contenders/trickster.js';
+import { ROOT } from '../paths.js';
 import { PinnedProcess, PROXY_CORE } from '../pinned-process.js';
 import { ADDRESSES, type Listeners, objectsOf, settingsOf, sharedObjects } from './objects.js';
 import { hostOf, resolve, type Scenario } from './scenario.js';
@@ -150,5 +154,43 @@ ${backends.join('\n')}`),
   );
   const command = ['haproxy', '-db', '-f', file];
   const child = await PinnedProcess.start({ name: 'sweep-haproxy', core: PROXY_CORE, command, port: http });
+  return { process: child, listenersOf: () => ({ address: '127.0.0.1', http, https }) };
+}
+
+export async function startTraefik(scenarios: readonly Scenario[], site: Site): Promise<Contender> {
+  const program = execFileSync(path.join(ROOT, 'hack/install-tool.sh'), ['traefik'], { encoding: 'utf8' });
+  const [http = 0, https = 0] = await freePorts(2);
+  const each = (valueOf: (scenario: Scenario) => unknown): object =>
+    Object.fromEntries(scenarios.map((scenario) => [scenario.name, valueOf(scenario)]));
+  const routing = {
+    http: {
+      routers: each((scenario) => ({
+        rule: `Host(\`${hostOf(scenario)}\`)`,
+        middlewares: [scenario.name],
+        service: 'origin',
+      })),
+      middlewares: each(({ traefik }) => traefik),
+      services: { origin: { loadBalancer: { servers: [{ url: `h2c://127.0.0.1:${site.ports.http}` }] } } },
+    },
+    tls: { certificates: [{ certFile: site.certificate.chainFile, keyFile: site.certificate.keyFile }] },
+  };
+  const command = [
+    program.trim(),
+    '--global.checkNewVersion=false',
+    '--global.sendAnonymousUsage=false',
+    `--entryPoints.http.address=127.0.0.1:${http}`,
+    `--entryPoints.https.address=127.0.0.1:${https}`,
+    '--entryPoints.https.http.tls=true',
+    `--providers.file.filename=${site.write('traefik.yaml', stringify(routing))}`,
+  ];
+  const child = await PinnedProcess.start({ name: 'sweep-traefik', core: PROXY_CORE, command, port: http });
+  // Traefik listens before it has read its routers, and closes TLS connections until then.
+  const serves = (host: string): Promise<boolean> =>
+    sendRequest(https, { host, isSecure: true }).then(
+      ({ status }) => status === 200,
+      () => false,
+    );
+  for (const host of scenarios.map(hostOf))
+    await waitFor(`Traefik's router for ${host}`, () => serves(host), 50);
   return { process: child, listenersOf: () => ({ address: '127.0.0.1', http, https }) };
 }

@@ -3,7 +3,7 @@ import { text } from 'node:stream/consumers';
 import { brotliDecompressSync, gunzipSync, zstdDecompressSync } from 'node:zlib';
 import { logFileOf } from '../pinned-process.js';
 import type { Contender } from './contenders.js';
-import { type Headers, hostOf, KB, type Scenario } from './scenario.js';
+import { type Headers, hostOf, isGrpc, KB, type Scenario } from './scenario.js';
 import type { Site } from './site.js';
 import type { CreateLoad, Load, LoadSpecification, Run } from './traffic.js';
 import { isCompiling } from './v8-trace.js';
@@ -144,7 +144,7 @@ function specificationOf({ scenario, size, contender, site }: LaneOptions): Load
     isSecure: protocol !== 'http1',
     clientCertificate: request.hasClientCertificate ? site.clients.pem : '',
     headers: listsOf(request.headers(site, size)),
-    uploadBytes: kind === 'upload' || protocol === 'grpc' ? size : 0,
+    uploadBytes: kind === 'upload' || isGrpc(scenario) ? size : 0,
     digest: request.digest,
     status,
     contentEncoding,

@@ -10,23 +10,21 @@ import { messageOf } from '../../../src/shared/util/errors.js';
 import { BUILD } from '../paths.js';
 import { LOAD_CORE, PinnedProcess, stopAll } from '../pinned-process.js';
 import { ensurePrograms } from '../prerequisites.js';
-import { type Contender, startGateway, startHaproxy, startNginx } from './contenders.js';
+import { type Contender, startGateway, startHaproxy, startNginx, startTraefik } from './contenders.js';
 import type { Effort, LaneOptions } from './lane.js';
 import { measure, type Measurement } from './measure.js';
 import { lineOf, type Result, tableOf, worstOf } from './report.js';
-import { forPeer, KB, peerOf, type Scenario } from './scenario.js';
+import { forPeer, KB, type Peer, peerOf, type Scenario } from './scenario.js';
 import { PLAIN, SCENARIOS } from './scenarios/scenarios.js';
 import { createSite, type Site } from './site.js';
 import { type CreateLoad, startTraffic } from './traffic.js';
 
-const PROGRAMS = [
-  'go',
-  'nginx',
-  'ngx_http_brotli_filter_module.so',
-  'ngx_http_modsecurity_module.so',
-  'haproxy',
-  'redis-server',
-];
+/** Only the peers of the chosen scenarios are installed. Traefik is installed when it starts. */
+const PROGRAMS: Partial<Record<Peer, readonly string[]>> = {
+  nginx: ['nginx', 'ngx_http_brotli_filter_module.so', 'ngx_http_modsecurity_module.so'],
+  HAProxy: ['haproxy'],
+};
+const START_PEER = { nginx: startNginx, HAProxy: startHaproxy, Traefik: startTraefik };
 
 const EFFORT: Effort = {
   rounds: Number(process.env['ROUNDS'] ?? 5),
@@ -91,7 +89,7 @@ class Sweep {
     const scenarios = this.#scenarios.filter((each) => peerOf(each) === peer);
     return this.#once(peer, () => {
       if (peer === 'plain request') return startGateway('sweep-plain', [PLAIN], this.#traffic.site);
-      return (peer === 'nginx' ? startNginx : startHaproxy)(scenarios, this.#traffic.site);
+      return START_PEER[peer](scenarios, this.#traffic.site);
     });
   }
 
@@ -103,7 +101,8 @@ class Sweep {
 }
 
 async function run(scenarios: readonly Scenario[], site: Site): Promise<void> {
-  ensurePrograms(new Set(PROGRAMS));
+  const peers = scenarios.flatMap((scenario) => PROGRAMS[peerOf(scenario)] ?? []);
+  ensurePrograms(new Set(['go', 'redis-server', ...peers]));
   const { redis: port } = site.ports;
   const command = ['redis-server', '--bind', '127.0.0.1', '--port', String(port), '--save', ''];
   await PinnedProcess.start({ name: 'sweep-redis', core: LOAD_CORE, command, port });

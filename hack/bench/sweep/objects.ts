@@ -1,6 +1,6 @@
 /** The Kubernetes objects and the configuration file that make the gateway serve scenarios. */
 import * as k8s from '../../../test/support/manifests.js';
-import { hostOf, resolve, type Scenario } from './scenario.js';
+import { hostOf, isGrpc, resolve, type Scenario } from './scenario.js';
 import type { Site } from './site.js';
 
 /** The Gateway and the Ingresses each take an address of the pool. */
@@ -72,7 +72,7 @@ function routeOf(scenario: Scenario): k8s.Manifest {
       { annotations: k8s.nginxAnnotations(annotations) },
     );
   }
-  return k8s.manifest(request?.protocol === 'grpc' ? 'GRPCRoute' : 'HTTPRoute', `bench/${name}`, {
+  return k8s.manifest(isGrpc(scenario) ? 'GRPCRoute' : 'HTTPRoute', `bench/${name}`, {
     parentRefs: [{ name: 'bench' }],
     hostnames: [host],
     rules: [{ ...k8s.ruleTo(service), ...scenario.rule }],

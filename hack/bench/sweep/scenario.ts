@@ -16,8 +16,8 @@ export interface Request {
   readonly path?: (size: number) => string;
   /** How many values `{n}` has. */
   readonly paths?: number;
-  /** `http2` and `grpc` use TLS. */
-  readonly protocol?: 'http1' | 'https' | 'http2' | 'grpc';
+  /** All but `http1` use TLS. gRPC and gRPC-Web use HTTP/2. */
+  readonly protocol?: 'http1' | 'https' | 'http2' | 'grpc' | 'grpc-web' | 'grpc-web-text';
   readonly headers?: (site: Site, size: number) => Headers;
   readonly hasClientCertificate?: boolean;
   readonly digest?: { readonly user: string; readonly realm: string; readonly password: string };
@@ -80,10 +80,16 @@ export interface Scenario {
   readonly nginx?: PerSite<NginxPeer>;
   /** Rules of an HAProxy backend. */
   readonly haproxy?: PerSite<string>;
+  /** A middleware of Traefik, which reaches the origin over h2c. */
+  readonly traefik?: object;
 }
 
 export function hostOf({ name }: Pick<Scenario, 'name'>): string {
   return `${name}.bench.test`;
+}
+
+export function isGrpc({ request }: Scenario): boolean {
+  return request?.protocol?.startsWith('grpc') === true;
 }
 
 export function resolve<T>(value: PerSite<T> | undefined, site: Site): T | undefined {
@@ -94,8 +100,11 @@ function isFunction<T>(value: PerSite<T> | undefined): value is (site: Site) => 
   return typeof value === 'function';
 }
 
-export function peerOf({ nginx, haproxy }: Scenario): 'nginx' | 'HAProxy' | 'plain request' {
+export type Peer = 'nginx' | 'HAProxy' | 'Traefik' | 'plain request';
+
+export function peerOf({ nginx, haproxy, traefik }: Scenario): Peer {
   if (nginx !== undefined) return 'nginx';
+  if (traefik !== undefined) return 'Traefik';
   return haproxy === undefined ? 'plain request' : 'HAProxy';
 }
 

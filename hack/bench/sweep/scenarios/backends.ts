@@ -14,6 +14,33 @@ const FASTCGI_POLICY = {
   backends: { protocol: 'fastcgi', fastCGI: { params: { SCRIPT_FILENAME: '/var/www/html${SCRIPT_NAME}' } } },
 };
 
+/** A call from a page of another origin, with the headers of the client `grpc-web`. */
+function grpcWeb(protocol: 'grpc-web' | 'grpc-web-text', title: string): Scenario {
+  const origin = 'https://www.bench.test';
+  const types =
+    protocol === 'grpc-web'
+      ? { 'Content-Type': 'application/grpc-web+proto', Accept: '*/*' }
+      : { 'Content-Type': 'application/grpc-web-text', Accept: 'application/grpc-web-text' };
+  return {
+    name: protocol,
+    title,
+    service: 'h2c',
+    request: {
+      protocol,
+      path: (size) => `/shop.Orders/grpc-${size}`,
+      headers: () => ({
+        ...types,
+        Origin: origin,
+        'X-Grpc-Web': '1',
+        'X-User-Agent': 'grpc-web-javascript/0.1',
+      }),
+    },
+    policy: { grpcWeb: { allowOrigins: [origin] } },
+    expected: { headers: /access-control-allow-origin: https.*content-type=application\/grpc[ +]/s },
+    traefik: { grpcWeb: { allowOrigins: [origin] } },
+  };
+}
+
 export const BACKENDS: readonly Scenario[] = [
   { name: 'https', title: 'HTTP/1.1 over TLS', request: { protocol: 'https' }, nginx: {} },
   { name: 'http2', title: 'HTTP/2 over TLS', request: { protocol: 'http2' }, nginx: {} },
@@ -44,6 +71,8 @@ export const BACKENDS: readonly Scenario[] = [
     },
     haproxy: ({ ports }) => `server origin 127.0.0.1:${ports.http} proto h2`,
   },
+  grpcWeb('grpc-web', 'Unary gRPC-Web call'),
+  grpcWeb('grpc-web-text', 'Unary gRPC-Web call in the text format'),
   {
     name: 'backend-tls',
     title: 'TLS to the backend',

@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/md5"
 	"crypto/tls"
+	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -85,10 +86,14 @@ func newLoad(definition io.Reader) (*load, error) {
 		config.Certificates = []tls.Certificate{pair}
 	}
 	l.upload = text[:l.UploadBytes]
-	if l.Protocol == "grpc" {
+	isGRPC := strings.HasPrefix(l.Protocol, "grpc")
+	if isGRPC {
 		l.upload = grpcMessage(l.upload)
 	}
-	isMultiplexed := l.Protocol == "http2" || l.Protocol == "grpc"
+	if l.Protocol == "grpc-web-text" {
+		l.upload = base64.StdEncoding.AppendEncode(nil, l.upload)
+	}
+	isMultiplexed := l.Protocol == "http2" || isGRPC
 	var transport *http.Transport
 	for index := range l.Clients {
 		if !isMultiplexed || index%streamsPerConnection == 0 {
@@ -231,6 +236,11 @@ func (l *load) exchange(running context.Context, c *client, number int) error {
 			return fmt.Errorf("grpc-status %q with %d bytes", status, len(body))
 		}
 		body = body[5:]
+	}
+	if strings.HasPrefix(l.Protocol, "grpc-web") {
+		if body, err = grpcWebMessage(body, l.Protocol == "grpc-web-text"); err != nil {
+			return err
+		}
 	}
 	if wanted := request.Header.Get("Range"); wanted != "" {
 		fmt.Sscanf(wanted, "bytes=%d-", &start)
