@@ -2113,8 +2113,8 @@ spec:
                   type: object
                   properties:
                     allowOrigins:
-                      description: The origins whose pages may call, as in a CORS filter. Without this field, the rule's CORS filter
-                        decides.
+                      description: The origins whose pages may call, as in a CORS filter. If the rule has such a filter, that filter
+                        decides instead.
                       maxItems: 64
                       x-kubernetes-list-type: atomic
                       type: array

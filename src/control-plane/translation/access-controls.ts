@@ -40,6 +40,7 @@ import { FILTERS_DISABLED } from '../graph/conditions/trickster-filter.js';
 import type { FilterNode } from '../graph/nodes/http-rule.js';
 import { type AttachedControl, type OrderProblem, setsProxyHeaders, stepProblems } from './order-problems.js';
 import { filterTypesOf } from './filters.js';
+import { type RouteBackends, withGrpcWeb } from './grpc-web.js';
 import { inTurnOrder, type PolicyStep } from './turn-order.js';
 import { orderSteps } from '../../shared/ir/order-steps.js';
 
@@ -53,7 +54,7 @@ export interface GuardedRules {
 }
 
 /** The access controls that run before the rules of a route. */
-interface Guards {
+interface Guards extends RouteBackends {
   /** The keys of the class's controls. */
   readonly ofClass: readonly string[] | undefined;
   /** Those of them that are in detect mode. */
@@ -65,8 +66,6 @@ interface Guards {
   readonly allowsFilters?: boolean | undefined;
   /** The route serves nothing but ACME HTTP-01 tokens. */
   readonly isChallengeSolver?: boolean;
-  /** Whether the upstream with this key speaks HTTP/2. */
-  readonly isHttp2: (upstream: string) => boolean;
 }
 
 /** Gives each rule its steps, with the controls of its class, Gateway and route. No level overrides another. */
@@ -361,23 +360,6 @@ function withPathDecoding(rule: HttpRule, policies: readonly TricksterTrafficNod
 
 function isPathRedirect(filter: HttpFilter): boolean {
   return filter.type === 'redirect' && (filter.scheme ?? filter.hostname ?? filter.port) === undefined;
-}
-
-/**
- * The most specific policy decides as a whole, so that its origins never get the credentials that another policy allows.
- * A rule that fails closed keeps the setting, because its refusal must reach browsers too.
- */
-function withGrpcWeb(
-  rule: HttpRule,
-  policies: readonly TricksterTrafficNode[],
-  { isHttp2 }: Guards,
-): HttpRule {
-  const grpcWeb = policies.findLast(({ settings }) => settings.grpcWeb)?.settings.grpcWeb;
-  if (!grpcWeb) return rule;
-  // gRPC needs HTTP/2. Other backends may speak gRPC-Web themselves, and a policy on their Gateway must not break that.
-  const upstreams = rule.backends.flatMap(({ upstream }) => upstream ?? []);
-  if (upstreams.length > 0 && !upstreams.some(isHttp2)) return rule;
-  return { ...rule, grpcWeb: { allowCredentials: false, ...grpcWeb } };
 }
 
 type Group = 'compression' | 'redirects' | 'telemetry';

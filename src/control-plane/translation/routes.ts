@@ -335,6 +335,7 @@ export class RouteWriter {
         optionalTelemetry: gatewayFeatures.optionalTelemetry,
         allowsFilters: gatewayFeatures.allowsFilters,
         ofRules: route.rules.rules,
+        isGrpcRoute: ofRoute.isGrpc,
         isHttp2: upstreams.isHttp2,
       },
       ofControls,

@@ -1,4 +1,4 @@
-import { constantHeadersOf, type HttpFilter } from './http-filter.js';
+import { type Cors, constantHeadersOf, type HttpFilter } from './http-filter.js';
 import type { Refusal, RequestKey, RetryPolicy } from './upstream.js';
 import type { RuleStep, TrustLevel } from './request-order.js';
 
@@ -77,6 +77,8 @@ export interface HttpRule {
   readonly retry?: RetryPolicy;
   readonly compression?: Compression;
   readonly grpcWeb?: GrpcWeb;
+  /** A policy asks for gRPC-Web, but a backend does not speak HTTP/2. Only `validate` reads this. */
+  readonly skipsGrpcWeb?: true;
   /**
    * It also takes the requests whose path matches once it is decoded, as in nginx. This marks the rules of ingress-nginx
    * classes, also after `migrate`, so their affinity, redirects and error pages follow ingress-nginx too.
@@ -114,9 +116,8 @@ export interface IngressLocation {
 
 /** The rule translates gRPC-Web calls to gRPC. */
 export interface GrpcWeb {
-  /** As in a CORS filter. Without it, the rule's filters decide about other origins. */
-  readonly allowOrigins?: readonly string[];
-  readonly allowCredentials: boolean;
+  /** For calls and their preflights. Absent if the policy names no origins, or if the rule has a CORS filter. */
+  readonly cors?: Pick<Cors, 'allowOrigins' | 'allowCredentials'>;
 }
 
 /** Which responses are compressed on their way to the client. */

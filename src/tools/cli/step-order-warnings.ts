@@ -35,6 +35,11 @@ const URL_BEFORE_SERVICE: Finding = [
   "rewrites the URL before ExternalAuth. This can open access if the service decides by the client's URL: rewrite it in a filter after ExternalAuth in that case",
 ];
 
+const GRPC_WEB_SKIPPED: Finding = [
+  'note',
+  'does not translate gRPC-Web, because a backend does not speak HTTP/2: if it is a gRPC server, set appProtocol: kubernetes.io/h2c on its Service port',
+];
+
 export interface OrderWarning {
   /** The object. */
   readonly id: string;
@@ -73,6 +78,7 @@ export function orderWarningsOf(configuration: ProxyConfiguration): readonly Ord
       for (const [severity, message] of [
         ...editsBeforeGuards(rule, controlOf),
         ...orderNotes(rule, controlOf),
+        ...(rule.skipsGrpcWeb ? [GRPC_WEB_SKIPPED] : []),
       ])
         warn(routeId(key), `spec.rules[${rule.index}]`, message, severity);
     }

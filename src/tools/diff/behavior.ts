@@ -184,6 +184,7 @@ export class Behaviors {
       retry,
       compression,
       grpcWeb,
+      skipsGrpcWeb: _skipsGrpcWeb,
       sessionPersistence,
       balancingKey,
       isUnlogged,
@@ -223,7 +224,7 @@ export class Behaviors {
         retries: new Map([...this.#settings({ ...retry }), ...this.#perBackend(backends, budgetOf)]),
         failover: this.#settings({ failover: rule.failover && standbyNamesOf(rule) }),
         compression: this.#settings({ ...compression }),
-        'gRPC-Web': this.#settings({ grpcWeb }),
+        'gRPC-Web': this.#settings({ grpcWeb: grpcWeb && { isTranslated: true, ...grpcWeb.cors } }),
         'session persistence': this.#settings({ sessionPersistence, balancingKey }),
         'backend settings': this.#perBackend(backends, ({ upstream = '' }) => this.#upstream(upstream)),
         // The keys name policies, so only the levels are compared.

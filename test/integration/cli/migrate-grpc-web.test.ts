@@ -92,6 +92,13 @@ describe("migrate, with Traefik's Middleware grpcWeb", () => {
     expect((await withOrigins()).byRoute).to.deep.equal({ calls: {} });
   });
 
+  it('reports the origins that it cannot keep, and those that Traefik never matches', async () => {
+    const lost = ['capacitor://localhost', 'https://*.page.test'];
+    const { byRoute, report } = await withOrigins([PAGE, ...lost]);
+    expect(byRoute).to.deep.equal({ calls: { allowOrigins: [PAGE], allowCredentials: true } });
+    for (const origin of lost) expect(report).to.contain(`has "${origin}", which is not converted`);
+  });
+
   it('does not let every origin send cookies, and says so', async () => {
     const { byRoute, report } = await withOrigins(['*']);
     expect(byRoute).to.deep.equal({ calls: { allowOrigins: ['*'] } });

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import { expect } from 'chai';
 
+import { validateCommand } from '../../../src/tools/cli/validate-command.js';
 import { ObservedGateway, serviceOf } from '../../support/causes/observed-gateway.js';
 import { selfSigned } from '../../support/certificates.js';
 import { canServeHttp3, describeWithHttp3 } from '../../support/client-protocols.js';
@@ -14,6 +15,7 @@ import { openResponse, sendRequest, type TestRequest } from '../../support/send-
 import { once, until } from '../../support/until.js';
 
 const PAGE = 'https://page.test';
+const OTHER = 'https://other.test';
 const WEB = { grpcWeb: { allowOrigins: [PAGE] } };
 const TYPES = { binary: 'application/grpc-web+proto', text: 'application/grpc-web-text' } as const;
 type Format = keyof typeof TYPES;
@@ -40,7 +42,8 @@ describe('gRPC-Web', function () {
     stream.on('end', () => {
       if (stream.closed) return;
       const isFirst = calls.filter((one) => one.headers[':path'] === headers[':path']).length === 1;
-      if (method === 'Missing') stream.respond({ ...head, 'grpc-status': 5 }, { endStream: true });
+      if (method === 'Json') stream.respond({ 'content-type': 'application/json' }, { endStream: true });
+      else if (method === 'Missing') stream.respond({ ...head, 'grpc-status': 5 }, { endStream: true });
       else if (method?.startsWith('Flaky') && isFirst)
         stream.respond({ ':status': 503 }, { endStream: true });
       else {
@@ -57,8 +60,7 @@ describe('gRPC-Web', function () {
     host: string,
     method: string,
     format: Format,
-    request: TestRequest = {},
-    text = 'hello',
+    { text = 'hello', ...request }: TestRequest & { text?: string } = {},
   ) {
     const message = frameOf(text);
     const { status, headers, body } = await sendRequest(ports, {
@@ -73,11 +75,11 @@ describe('gRPC-Web', function () {
     return { headers, ...readFrames(format === 'text' ? fromText(body) : Buffer.from(body, 'latin1')) };
   }
 
-  const preflight = (host: string, names: string, from = PAGE) =>
+  const preflight = (host: string, names: string, from = PAGE, path = '/shop.Orders/Echo') =>
     sendRequest(ports, {
       host: `${host}.test`,
       method: 'OPTIONS',
-      path: '/shop.Orders/Echo',
+      path,
       headers: {
         origin: from,
         'access-control-request-method': 'POST',
@@ -100,7 +102,7 @@ describe('gRPC-Web', function () {
     ];
     const login = (name: string) => ({ authentication: { basic: { usersFrom: { name } } } });
     const byHeaders = [
-      { name: 'content-type', value: 'application/grpc+proto' },
+      { name: 'content-type', value: 'application/grpc' },
       { name: 'x-tenant', value: 'a' },
     ];
     await gateway.serve([
@@ -127,9 +129,29 @@ describe('gRPC-Web', function () {
       ...site('HTTPRoute', 'mixed', [WEB]),
       ...site('HTTPRoute', 'matched', [WEB], { matches: [{ method: 'POST', headers: byHeaders }] }),
       ...site('HTTPRoute', 'plain', [WEB], k8s.ruleTo('plain')),
-      ...site('HTTPRoute', 'filtered', [{ grpcWeb: {} }], {
-        filters: [{ type: 'CORS', cors: { allowOrigins: [PAGE], exposeHeaders: ['grpc-status'] } }],
+      ...site('HTTPRoute', 'split', [WEB], {
+        backendRefs: [
+          { name: 'plain', port: 80 },
+          { name: 'orders', port: 80, weight: 0 },
+        ],
       }),
+      ...site('HTTPRoute', 'filtered', [WEB], {
+        filters: [{ type: 'CORS', cors: { allowOrigins: [OTHER] } }],
+      }),
+      k8s.httpRoute(
+        'shop/moved',
+        'gw',
+        [
+          { name: 'old', ...k8s.ruleTo('orders'), matches: [{ path: { value: '/old' } }] },
+          { name: 'new', ...k8s.ruleTo('orders') },
+        ],
+        { hostnames: ['moved.test'] },
+      ),
+      k8s.trafficPolicy('shop/old', k8s.routeRef('moved', 'old'), {
+        ...WEB,
+        nginx: { locationSnippet: 'rewrite ^/old(/.*)$ $1 last;' },
+      }),
+      k8s.trafficPolicy('shop/new', k8s.routeRef('moved', 'new'), { grpcWeb: { allowOrigins: [OTHER] } }),
     ]);
   });
 
@@ -143,7 +165,7 @@ describe('gRPC-Web', function () {
     for (const format of ['binary', 'text'] as const) {
       it(`translates a small and a large call in the ${format} format`, async () => {
         for (const text of ['hello', LARGE]) {
-          const { headers, messages, trailers } = await call('open', 'Echo', format, { protocol }, text);
+          const { headers, messages, trailers } = await call('open', 'Echo', format, { protocol, text });
           expect(messages.length === 1 && messages[0] === text).to.equal(true);
           expect(trailers).to.deep.equal({ ...OK, 'x-note': 'done' });
           expect(headers['content-type']).to.equal(`${TYPES[format].replace('+proto', '')}+proto`);
@@ -237,20 +259,20 @@ describe('gRPC-Web', function () {
   for (const format of ['binary', 'text'] as const) {
     it(`sends the same message again for a retry, in the ${format} format`, async () => {
       const text = 'abc'.repeat(1000);
-      expect((await call('retried', `Flaky-${format}`, format, {}, text)).messages).to.deep.equal([text]);
+      expect((await call('retried', `Flaky-${format}`, format, { text })).messages).to.deep.equal([text]);
       expect(calls.at(-2)?.headers[':path']).to.equal(lastCall().headers[':path']);
     });
 
     it(`sends the trailers after a throttled body, in the ${format} format`, async () => {
-      const { messages, trailers } = await call('paced', 'Echo', format, {}, LARGE);
+      const { messages, trailers } = await call('paced', 'Echo', format, { text: LARGE });
       expect(messages[0] === LARGE).to.equal(true);
       expect(trailers).to.include(OK);
     });
   }
 
   it('applies a body limit to the decoded bytes', async () => {
-    expect((await call('small', 'Echo', 'text', {}, '12345')).trailers).to.include(OK);
-    expect((await call('small', 'Echo', 'text', {}, '123456')).headers['grpc-status']).to.equal('8');
+    expect((await call('small', 'Echo', 'text', { text: '12345' })).trailers).to.include(OK);
+    expect((await call('small', 'Echo', 'text', { text: '123456' })).headers['grpc-status']).to.equal('8');
   });
 
   it('responds to a preflight before a login, and refuses the call with a status that the page can read', async () => {
@@ -270,7 +292,7 @@ describe('gRPC-Web', function () {
     expect(calls).to.have.length(before);
     const authorization = `Basic ${btoa('ann:secret')}`;
     for (const text of ['hello', LARGE])
-      expect((await call('login', 'Echo', 'text', { headers: { authorization } }, text)).trailers).to.include(
+      expect((await call('login', 'Echo', 'text', { headers: { authorization }, text })).trailers).to.include(
         OK,
       );
   });
@@ -282,12 +304,14 @@ describe('gRPC-Web', function () {
   });
 
   it('allows no other origin', async () => {
-    const { headers } = await preflight('open', 'x-grpc-web', 'https://other.test');
+    const { headers } = await preflight('open', 'x-grpc-web', OTHER);
     expect(headers).to.not.have.property('access-control-allow-origin');
   });
 
   it('opens no other request of an HTTPRoute to the origins', async () => {
     const responses = [
+      await call('mixed', 'Json', 'binary'),
+      await preflight('mixed', 'x-grpc-web', PAGE, '/session/refresh'),
       await preflight('mixed', 'content-type'),
       await sendRequest(ports, { host: 'mixed.test', path: '/account', headers: { origin: PAGE } }),
     ];
@@ -299,23 +323,42 @@ describe('gRPC-Web', function () {
   it('matches a call by the content type of gRPC, and its preflight by the names of its headers', async () => {
     expect((await preflight('matched', 'content-type,x-grpc-web,x-tenant')).status).to.equal(204);
     expect((await preflight('matched', 'content-type,x-grpc-web')).status).to.equal(404);
-    expect((await call('matched', 'Echo', 'binary', { headers: { 'x-tenant': 'a' } })).trailers).to.include(
-      OK,
-    );
+    expect((await preflight('matched', 'content-type,x-grpc-web,x-tenant', OTHER)).status).to.equal(404);
+    for (const format of ['binary', 'text'] as const)
+      expect((await call('matched', 'Echo', format, { headers: { 'x-tenant': 'a' } })).trailers).to.include(
+        OK,
+      );
     expect((await call('matched', 'Echo', 'binary')).headers['grpc-status']).to.equal('12');
   });
 
-  it("leaves other origins to the rule's CORS filter if it names none", async () => {
-    const { headers, trailers } = await call('filtered', 'Echo', 'binary');
-    expect(headers['access-control-expose-headers']).to.equal('grpc-status');
-    expect(trailers).to.include(OK);
+  it("leaves the origins to the rule's CORS filter, and exposes the status to them", async () => {
+    const { headers } = await call('filtered', 'Missing', 'binary', { headers: { origin: OTHER } });
+    expect(headers['access-control-allow-origin']).to.equal(OTHER);
+    expect(headers['access-control-expose-headers']).to.contain('grpc-status, grpc-message');
+    expect((await call('filtered', 'Echo', 'binary')).headers).to.not.have.property(
+      'access-control-allow-origin',
+    );
+  });
+
+  it('has the origins of the rule to which a rewrite leads', async () => {
+    const { headers, messages } = await call('moved', '', 'text', { path: '/old/shop.Orders/Echo' });
+    expect(messages).to.deep.equal(['hello']);
+    expect(headers).to.not.have.property('access-control-allow-origin');
   });
 
   it('is not translated without the setting, or for a backend without HTTP/2', async () => {
     await call('off', 'Echo', 'binary');
     expect(lastCall().headers['content-type']).to.equal(TYPES.binary);
     const request = { method: 'POST', headers: { 'content-type': TYPES.text }, body: 'AAAAAAA=' };
-    expect((await sendRequest(ports, { host: 'plain.test', ...request })).body).to.equal(TYPES.text);
+    for (const host of ['plain.test', 'split.test'])
+      expect((await sendRequest(ports, { host, ...request })).body).to.equal(TYPES.text);
+  });
+
+  it('lets validate name the rules that are not translated', () => {
+    const notes = validateCommand([gateway.files.source])
+      .text.split('\n')
+      .filter((line) => line.includes('gRPC-Web'));
+    expect(notes.map((line) => /HTTPRoute shop\/(\w+)/.exec(line)?.[1])).to.have.members(['plain', 'split']);
   });
 
   it('does not change a native call', async () => {
@@ -327,7 +370,9 @@ describe('gRPC-Web', function () {
       te: 'trailers',
     };
     const stream = session.request({ ...head, 'content-type': 'application/grpc' }).end(frameOf('hello'));
-    const [[trailers], chunks] = await Promise.all([once(stream, 'trailers'), stream.toArray()]);
+    let trailers: IncomingHttpHeaders = {};
+    stream.on('trailers', (received: IncomingHttpHeaders) => (trailers = received));
+    const chunks = await stream.toArray();
     session.destroy();
     expect(trailers).to.include(OK);
     expect(Buffer.concat(chunks)).to.deep.equal(frameOf('hello'));

@@ -30,11 +30,20 @@ export function toGrpcWebType(mediaType: string, format: GrpcWebFormat): string 
 
 /**
  * Whether the request is the preflight of a gRPC-Web call. A preflight does not tell the call's content type. An HTTPRoute
- * may serve other requests too, so there it must announce a header such as `x-grpc-web` or `grpc-timeout`.
+ * may serve other requests too, so there it must be for a method's path, and announce a header such as `x-grpc-web`.
  */
 export function announcesGrpcWeb(request: RequestHead, isGrpcRoute: boolean): boolean {
   if (!isPreflight(request) || request.fields.get('access-control-request-method') !== 'POST') return false;
-  return isGrpcRoute || announcedHeaders(request).some((name) => /^(?:x-)?grpc-/.test(name));
+  if (isGrpcRoute) return true;
+  const [service = '', method = ''] = request.path.slice(0, request.queryStart).split('/').slice(-2);
+  return isMethod(service, method) && announcedHeaders(request).some((name) => /^(?:x-)?grpc-/.test(name));
+}
+
+/** By the conventions of Protocol Buffers, the name of a service or a method begins with a capital letter. */
+function isMethod(service: string, method: string): boolean {
+  return (
+    /^\w+$/.test(method) && [service.split('.').at(-1) ?? '', method].some((name) => /^[A-Z]/.test(name))
+  );
 }
 
 /** The names in a preflight's `Access-Control-Request-Headers`. */

@@ -16,6 +16,9 @@ const TRAILERS_FLAG = 0x80;
 /** 13 is INTERNAL, which gRPC clients report in this case. A gRPC-Web client might take the call for a success. */
 const WITHOUT_STATUS = ['grpc-status', '13', 'grpc-message', 'the backend sent no gRPC status'];
 
+/** A page that the rule's CORS filter allows cannot do without them. */
+const STATUS_HEADERS = 'grpc-status, grpc-message, grpc-status-details-bin';
+
 type Call = Pick<Exchange, 'isHeldUp'>;
 
 interface GrpcWebClient {
@@ -27,9 +30,10 @@ interface GrpcWebClient {
 
 /**
  * Sends the response to a gRPC call as gRPC-Web, with its trailers in the body. Messages pass as they arrive. A response
- * that is not gRPC, such as a redirect, passes unchanged.
+ * that is not gRPC, such as a redirect, passes unchanged, so the origins of gRPC-Web cannot read it.
  */
 export class GrpcWebStream extends StreamWrapper {
+  cors: CorsPolicy | undefined;
   readonly #call: Call;
   readonly #client: GrpcWebClient;
   /** Set once a gRPC response has begun. */
@@ -39,24 +43,24 @@ export class GrpcWebStream extends StreamWrapper {
 
   constructor(stream: DownstreamStream, call: Call, client: GrpcWebClient) {
     super(stream);
+    this.cors = client.cors;
     this.#call = call;
     this.#client = client;
   }
 
   sendHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
-    const { format, cors, origin } = this.#client;
-    const own = head.shared ? PlainResponseHead.of(head) : head;
-    const { status, fields } = own;
-    const type = status === 200 ? toGrpcWebType(fields.get('content-type') ?? '', format) : undefined;
-    if (type !== undefined) {
-      fields.set('content-type', type);
-      fields.remove('content-length');
-      fields.remove('trailer');
-    }
-    cors?.decorate(origin, fields);
-    if (type === undefined) return this.stream.sendHead(own, chunk);
+    const { status } = head;
+    const type = status === 200 && toGrpcWebType(head.fields.get('content-type') ?? '', this.#client.format);
+    if (!type) return this.stream.sendHead(head, chunk);
+    const fields = head.shared ? head.fields.toList() : head.fields;
+    fields.set('content-type', type);
+    fields.remove('content-length');
+    fields.remove('trailer');
     this.#frames = new MessageFrames();
     this.#hasStatus = fields.has('grpc-status');
+    if (this.cors) this.cors.decorate(this.#client.origin, fields);
+    else if (this.#hasStatus && fields.has('access-control-allow-origin'))
+      fields.add('access-control-expose-headers', STATUS_HEADERS);
     return this.stream.sendHead(new PlainResponseHead(status, fields), this.#translate(this.#frames, chunk));
   }
 
@@ -69,7 +73,7 @@ export class GrpcWebStream extends StreamWrapper {
     else if (!this.#sendEnd(fields)) this.stream.abort();
   }
 
-  /** A write that is still pending may use the backend's buffer, which only an abort of the stream lets go. */
+  /** Aborts the stream if a write is pending, because that write uses the backend's buffer, which is about to be reused. */
   override abort(errorTrailers?: Fields): void {
     if (!errorTrailers || this.#call.isHeldUp || !this.#sendEnd(errorTrailers)) this.stream.abort();
   }

@@ -17,15 +17,14 @@ export class GrpcWebTranslator implements ProtocolTranslator {
   readonly #cors: CorsPolicy | undefined;
   readonly #isGrpcRoute: boolean;
 
-  constructor({ allowOrigins, allowCredentials }: GrpcWeb, isGrpcRoute: boolean) {
+  constructor({ cors }: GrpcWeb, isGrpcRoute: boolean) {
     this.#isGrpcRoute = isGrpcRoute;
     // Metadata can have any name.
     this.#cors =
-      allowOrigins &&
+      cors &&
       new CorsPolicy({
         type: 'cors',
-        allowOrigins,
-        allowCredentials,
+        ...cors,
         allowMethods: ['POST'],
         allowHeaders: ['*'],
         exposeHeaders: ['*'],
@@ -39,6 +38,8 @@ export class GrpcWebTranslator implements ProtocolTranslator {
       this.#cors.respondToPreflight(exchange);
       return false;
     }
+    // A rewrite has led the call here from another rule.
+    if (exchange.stream instanceof GrpcWebStream) exchange.stream.cors = this.#cors;
     const { fields } = request;
     const format = request.method === 'POST' ? formatOf(fields.get('content-type')) : undefined;
     if (!format) return true;

@@ -5,7 +5,8 @@ import { compareText } from '../../../shared/util/collections/collections.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 import type { Fields } from '../exchange/message/fields.js';
 import { isPreflight } from '../filters/cors.js';
-import { announcedHeaders, announcesGrpcWeb, toGrpcType } from '../grpc-web/content-types.js';
+import { compileOrigins } from '../filters/origin-pattern.js';
+import { announcedHeaders, announcesGrpcWeb, formatOf, toGrpcType } from '../grpc-web/content-types.js';
 import { compilePattern, PathPattern } from './pattern.js';
 import { queryParam } from './query-string.js';
 
@@ -62,7 +63,8 @@ export function spellingsOf(match: HttpMatch, rule: HttpRule): readonly HttpMatc
 
 function compilePredicate({ route, rule, match }: MatchSource): Predicate | undefined {
   const holds = compileConditions(match, rule);
-  if (!holds || !rule.grpcWeb?.allowOrigins) return holds;
+  if (!holds || !rule.grpcWeb?.cors) return holds;
+  const allowsOrigin = compileOrigins(rule.grpcWeb.cors.allowOrigins);
   // The preflight of a gRPC-Web call has only the names of the call's headers. It reaches no step and no backend.
   const queries = match.queryParams.map(queryPredicate);
   const headers = match.headers.map((header) => ({ name: header.name, isMet: headerPredicate(header) }));
@@ -70,12 +72,13 @@ function compilePredicate({ route, rule, match }: MatchSource): Predicate | unde
     const announced = announcedHeaders(request);
     return (
       (match.method ?? 'POST') === 'POST' &&
+      allowsOrigin(request.fields.get('origin') ?? '') &&
       queries.every((isMet) => isMet(request)) &&
       headers.every(({ name, isMet }) => announced.includes(name) || isMet(request))
     );
   };
   const isGrpcRoute = route.kind === 'GRPCRoute';
-  return (request) => (announcesGrpcWeb(request, isGrpcRoute) ? matchesCall(request) : holds(request));
+  return (request) => holds(request) || (announcesGrpcWeb(request, isGrpcRoute) && matchesCall(request));
 }
 
 function compileConditions(match: HttpMatch, rule: HttpRule): Predicate | undefined {
@@ -116,7 +119,13 @@ function callTypePredicate(match: ValueMatch): Predicate {
   const holds = compileValue(match);
   return ({ method, fields }) => {
     const type = combinedValue(fields, 'content-type');
-    return type !== undefined && (holds(type) || (method === 'POST' && holds(toGrpcType(type))));
+    if (type === undefined) return false;
+    if (method !== 'POST' || !formatOf(type)) return holds(type);
+    // `+proto` is the default, so both spellings mean the same.
+    const translated = toGrpcType(type).replace(/\+proto$/, '');
+    return (
+      holds(type) || holds(translated) || (translated === 'application/grpc' && holds(`${translated}+proto`))
+    );
   };
 }
 

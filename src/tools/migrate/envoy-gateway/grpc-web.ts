@@ -24,7 +24,7 @@ export function hasGrpcWeb(
   return kind === 'GRPCRoute' || refs.some((ref) => mayUseHttp2(ref, location));
 }
 
-/** A backend that is not a Service of the input may. */
+/** Also true if the protocol is unknown, because the backend is not a Service of the input. */
 function mayUseHttp2(
   { kind, namespace, name, port }: HttpBackendRef,
   { route, conversion }: RuleLocation,

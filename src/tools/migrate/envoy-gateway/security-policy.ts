@@ -110,7 +110,11 @@ function convertCors(cors: SpecReader): void {
   if (cors.conversion.hasGrpcWeb && cors.conversion.target.routeKind === 'GRPCRoute') {
     cors.skip('allowMethods', 'allowHeaders', 'exposeHeaders', 'maxAge');
     cors.differs('', 'applies only to gRPC-Web calls, which may send and read any header');
-    addGrpcWeb(cors, corsList(cors.texts('allowOrigins')), cors.flag('allowCredentials'));
+    addGrpcWeb(cors, {
+      origins: cors.texts('allowOrigins'),
+      allowsCookies: cors.flag('allowCredentials'),
+      hasPatterns: true,
+    });
     return;
   }
   const seconds = Math.floor((parseDuration(cors.text('maxAge') ?? '') ?? 0) / 1000);

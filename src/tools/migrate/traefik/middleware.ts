@@ -44,7 +44,8 @@ const CONVERTERS: Readonly<Record<string, Converter>> = {
   retry: convertRetry,
   // Traefik lets every allowed origin send cookies.
   grpcWeb: (reader) => {
-    addGrpcWeb(reader.restricts(false), nonEmpty(reader.texts('allowOrigins')), true);
+    const origins = reader.restricts(false).texts('allowOrigins');
+    addGrpcWeb(reader, { origins, allowsCookies: true, hasPatterns: false });
   },
 };
 

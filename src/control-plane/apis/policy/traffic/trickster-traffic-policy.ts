@@ -42,7 +42,7 @@ const grpcWeb = Type.Optional(
         atomicList(CorsOriginSchema, {
           maxItems: 64,
           description:
-            "The origins whose pages may call, as in a CORS filter. Without this field, the rule's CORS filter decides.",
+            'The origins whose pages may call, as in a CORS filter. If the rule has such a filter, that filter decides instead.',
         }),
       ),
       allowCredentials: flag('Lets those pages send cookies. Defaults to false.'),

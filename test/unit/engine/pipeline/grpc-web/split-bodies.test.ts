@@ -45,8 +45,8 @@ const asText = (parts: readonly Buffer[]) =>
   Buffer.from(parts.map((part) => part.toString('base64')).join(''));
 
 describe('the request body of a gRPC-Web call', () => {
-  it('is decoded wherever the sender pads it and the network splits it', () => {
-    fc.assert(
+  it('is decoded wherever the sender pads it and the network splits it', async () => {
+    await fc.assert(
       fc.property(formats, messages, cuts, cuts, (format, payloads, flushes, packets) => {
         const body = bodyOf(payloads);
         const sent = format === 'text' ? asText(split(body, flushes)) : body;
@@ -56,8 +56,8 @@ describe('the request body of a gRPC-Web call', () => {
     );
   });
 
-  it('is malformed exactly if it ends within a message', () => {
-    fc.assert(
+  it('is malformed exactly if it ends within a message', async () => {
+    await fc.assert(
       fc.property(formats, messages, fc.nat(), cuts, (format, payloads, length, packets) => {
         const whole = bodyOf(payloads);
         const body = whole.subarray(0, length % (whole.length + 1));
@@ -122,8 +122,8 @@ describe('the response body of a gRPC-Web call', () => {
   }
   const UNAVAILABLE = new FieldList(['grpc-status', '14']);
 
-  it('has every byte as soon as it arrives, and then the trailers', () => {
-    fc.assert(
+  it('has every byte as soon as it arrives, and then the trailers', async () => {
+    await fc.assert(
       fc.property(formats, messages, cuts, (format, payloads, packets) => {
         const body = bodyOf(payloads);
         const { stream, client, received } = respond(format, split(body, packets));
