@@ -21,11 +21,13 @@ export class RawClient {
   /** Code of the error that ended the connection (`ECONNRESET`). */
   error: string | undefined;
   #wake: (() => void) | undefined;
+  /** The unused memory that follows the last bytes received. */
+  #spare = Buffer.alloc(0);
 
   private constructor(socket: Socket) {
     this.socket = socket;
     socket.on('data', (bytes: Buffer) => {
-      this.received = Buffer.concat([this.received, bytes]);
+      this.#append(bytes);
       this.#wake?.();
     });
     socket.on('end', () => {
@@ -51,6 +53,19 @@ export class RawClient {
   send(text: string | Buffer): this {
     this.socket.write(typeof text === 'string' ? Buffer.from(text, 'latin1') : text);
     return this;
+  }
+
+  /** Copies what it has only when its memory is full, so that a large body takes linear time. */
+  #append(bytes: Buffer): void {
+    const { buffer, byteOffset, length } = this.received;
+    const isAdjacent = buffer === this.#spare.buffer && byteOffset + length === this.#spare.byteOffset;
+    const total = length + bytes.length;
+    const memory =
+      isAdjacent && bytes.length <= this.#spare.length
+        ? Buffer.from(buffer, byteOffset, length + this.#spare.length)
+        : Buffer.concat([this.received], 2 * total);
+    memory.set(bytes, length);
+    [this.received, this.#spare] = [memory.subarray(0, total), memory.subarray(total)];
   }
 
   get text(): string {
