@@ -6,13 +6,22 @@ import { globSync, rmSync } from 'node:fs';
 import path from 'node:path';
 
 import { EXTENDED_FILES, EXTENDED_TITLES } from './testing/extended-tests.js';
-import { type Batch, batchesOf, printSlowest, runMocha, summarize } from './testing/run-mocha.js';
+import {
+  type Batch,
+  batchesOf,
+  printSlowest,
+  runMocha,
+  SOLITARY_FILE,
+  summarize,
+} from './testing/run-mocha.js';
 import { runTool, runTools, TYPES } from './testing/run-tool.js';
 
 /** These share their gateways, so they run in few processes. */
 const INGRESS = 'test/integration/ingress/*.test.ts';
 const ingress = globSync(INGRESS, { exclude: EXTENDED_FILES });
-const integration = globSync('test/integration/**/*.test.ts', { exclude: [...EXTENDED_FILES, INGRESS] });
+const integration = globSync('test/integration/**/*.test.ts', {
+  exclude: [...EXTENDED_FILES, INGRESS, SOLITARY_FILE],
+});
 const unit = globSync('test/{unit,golden,conformance,e2e}/**/*.test.ts');
 const extendedFiles = batchesOf(globSync(EXTENDED_FILES), 4);
 // The slow files come first, so that no core is idle at the end.
@@ -20,6 +29,7 @@ const otherFiles = (...filter: readonly string[]): readonly Batch[] => [
   ...batchesOf(ingress, 50, filter),
   ...batchesOf(integration, 20, filter),
   ...batchesOf(unit, 90, filter),
+  [...filter, SOLITARY_FILE],
 ];
 const SCOPES = new Map([
   ['basic', otherFiles('--grep', EXTENDED_TITLES, '--invert')],

@@ -5,6 +5,9 @@ import path from 'node:path';
 import { closingLine } from './checklist.js';
 import { inParallel, type Outcome, runTool } from './run-tool.js';
 
+/** A whole warm-up must fit into the longest limit that the gateway accepts. On a slow machine, that takes every core. */
+export const SOLITARY_FILE = 'test/integration/cli/warm-up.test.ts';
+
 /** Each job starts threads and processes of its own, so more jobs than this gain little. */
 const MAX_JOBS = 4;
 const JOBS = Number(process.env['TEST_JOBS']) || Math.min(MAX_JOBS, availableParallelism() + 1);
@@ -28,14 +31,17 @@ export function batchesOf(
   ]);
 }
 
-/** Tests often wait, so this runs one batch more than there are cores, unless TEST_JOBS sets another number. */
+/**
+ * Tests often wait, so this runs one batch more than there are cores, unless TEST_JOBS sets another number. A batch of
+ * `SOLITARY_FILE` runs after all others.
+ */
 export async function runMocha(
   batches: readonly Batch[],
   environment: NodeJS.ProcessEnv = {},
 ): Promise<readonly Outcome[]> {
   rmSync('build/test', { recursive: true, force: true });
   mkdirSync('build/test', { recursive: true });
-  return inParallel([...batches.entries()], JOBS, async ([index, files]) => {
+  const run = async ([index, files]: readonly [number, Batch]): Promise<Outcome> => {
     const OUTCOME_FILE = `build/test/outcome-${index}.json`;
     const name = `tests ${index + 1}/${batches.length}`;
     // This also removes the files of suites that were left out or have crashed.
@@ -56,7 +62,11 @@ export async function runMocha(
       skipped,
       failures: isUnexplained ? [`${name}: mocha failed outside a test, in ${files.join(' ')}`] : failures,
     };
-  });
+  };
+  const { together = [], alone = [] } = Object.groupBy(batches.entries(), ([, files]) =>
+    files.includes(SOLITARY_FILE) ? 'alone' : 'together',
+  );
+  return [...(await inParallel(together, JOBS, run)), ...(await inParallel(alone, 1, run))];
 }
 
 /** Prints the files of the last `runMocha` that took longest. */
