@@ -2113,8 +2113,7 @@ spec:
                   type: object
                   properties:
                     allowOrigins:
-                      description: The origins whose pages may call, as in a CORS filter. If the rule has such a filter, that filter
-                        decides instead.
+                      description: The origins whose pages may call, in addition to those that a CORS filter of the rule allows.
                       maxItems: 64
                       x-kubernetes-list-type: atomic
                       type: array

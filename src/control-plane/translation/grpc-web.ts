@@ -19,13 +19,13 @@ export function withGrpcWeb(
   const policy = policies.findLast(({ settings }) => settings.grpcWeb);
   if (!policy) return rule;
   // gRPC needs HTTP/2. Any other backend may speak gRPC-Web itself, and so may the rule to which a rewrite leads.
-  const upstreams = rule.backends.flatMap(({ upstream }) => upstream ?? []);
-  const hasBackends = rule.backends.length > 0 || rule.refusal !== undefined;
+  const serving = rule.backends.filter(({ weight }) => weight > 0);
+  const upstreams = serving.flatMap(({ upstream }) => upstream ?? []);
+  const hasBackends = serving.length > 0 || rule.refusal !== undefined;
   if (!isGrpcRoute && !(hasBackends && upstreams.every(isHttp2))) {
     const isIntended = upstreams.some(isHttp2) || policy.targets.some(({ kind }) => kind === 'HTTPRoute');
     return isIntended && hasBackends ? { ...rule, skipsGrpcWeb: true } : rule;
   }
   const { allowOrigins, allowCredentials = false } = policy.settings.grpcWeb ?? {};
-  const hasCors = [rule, ...rule.backends].some(({ filters }) => filters.some(({ type }) => type === 'cors'));
-  return { ...rule, grpcWeb: allowOrigins && !hasCors ? { cors: { allowOrigins, allowCredentials } } : {} };
+  return { ...rule, grpcWeb: allowOrigins ? { cors: { allowOrigins, allowCredentials } } : {} };
 }

@@ -1,4 +1,5 @@
 /** Presents a request to ModSecurity in the same form, whichever protocol carried it. */
+import { GRPC_PATH } from '../../shared/formats/http/grpc-path.js';
 import { trimOws } from '../../shared/formats/http/white-space.js';
 import type { CheckedRequest, CheckSubject } from '../../engine/pipeline/exchange/backend/backend-checks.js';
 import type { RequestHead } from '../../engine/pipeline/exchange/message/heads.js';
@@ -16,8 +17,6 @@ export type BodyKind = 'none' | 'grpc' | 'fields' | 'upload';
 const FIELDS_TYPE =
   /^(?:application\/x-www-form-urlencoded|(?:application|text)\/(?:[\w.-]+\+)?(?:json|xml))/i;
 const GRPC_TYPE = /^application\/grpc(?:$|[+;])/;
-/** `/package.Service/method` or `/Service/Method` */
-const GRPC_PATH = /^\/(?:\w+\.[\w.]+\/\w|\w+\/[A-Z])\w*(?:$|\?)/;
 
 /** The content type alone is not enough, or any client could hide a body from the rules with it. */
 function mayBeGrpc({ request, backend, rule }: CheckSubject): boolean {

@@ -116,7 +116,7 @@ export interface IngressLocation {
 
 /** The rule translates gRPC-Web calls to gRPC. */
 export interface GrpcWeb {
-  /** For calls and their preflights. Absent if the policy names no origins, or if the rule has a CORS filter. */
+  /** For calls and their preflights, in addition to the origins that a CORS filter allows. */
   readonly cors?: Pick<Cors, 'allowOrigins' | 'allowCredentials'>;
 }
 

@@ -42,8 +42,14 @@ describe('gRPC-Web', function () {
     stream.on('end', () => {
       if (stream.closed) return;
       const isFirst = calls.filter((one) => one.headers[':path'] === headers[':path']).length === 1;
-      if (method === 'Json') stream.respond({ 'content-type': 'application/json' }, { endStream: true });
-      else if (method === 'Missing') stream.respond({ ...head, 'grpc-status': 5 }, { endStream: true });
+      if (/^Json\d+$/.test(method!)) {
+        stream.respond({
+          ':status': method!.slice(4),
+          'content-type': 'application/json',
+          'x-token': 'secret',
+        });
+        stream.end('{"token":"secret"}');
+      } else if (method === 'Missing') stream.respond({ ...head, 'grpc-status': 5 }, { endStream: true });
       else if (method?.startsWith('Flaky') && isFirst)
         stream.respond({ ':status': 503 }, { endStream: true });
       else {
@@ -131,8 +137,14 @@ describe('gRPC-Web', function () {
       ...site('HTTPRoute', 'plain', [WEB], k8s.ruleTo('plain')),
       ...site('HTTPRoute', 'split', [WEB], {
         backendRefs: [
-          { name: 'plain', port: 80 },
-          { name: 'orders', port: 80, weight: 0 },
+          { name: 'plain', port: 80, weight: 1_000_000 },
+          { name: 'orders', port: 80 },
+        ],
+      }),
+      ...site('HTTPRoute', 'drained', [WEB], {
+        backendRefs: [
+          { name: 'plain', port: 80, weight: 0 },
+          { name: 'orders', port: 80 },
         ],
       }),
       ...site('HTTPRoute', 'filtered', [WEB], {
@@ -310,7 +322,6 @@ describe('gRPC-Web', function () {
 
   it('opens no other request of an HTTPRoute to the origins', async () => {
     const responses = [
-      await call('mixed', 'Json', 'binary'),
       await preflight('mixed', 'x-grpc-web', PAGE, '/session/refresh'),
       await preflight('mixed', 'content-type'),
       await sendRequest(ports, { host: 'mixed.test', path: '/account', headers: { origin: PAGE } }),
@@ -331,13 +342,29 @@ describe('gRPC-Web', function () {
     expect((await call('matched', 'Echo', 'binary')).headers['grpc-status']).to.equal('12');
   });
 
-  it("leaves the origins to the rule's CORS filter, and exposes the status to them", async () => {
-    const { headers } = await call('filtered', 'Missing', 'binary', { headers: { origin: OTHER } });
-    expect(headers['access-control-allow-origin']).to.equal(OTHER);
-    expect(headers['access-control-expose-headers']).to.contain('grpc-status, grpc-message');
-    expect((await call('filtered', 'Echo', 'binary')).headers).to.not.have.property(
-      'access-control-allow-origin',
-    );
+  it("adds its origins to those of the rule's CORS filter, and exposes the status to both", async () => {
+    for (const origin of [PAGE, OTHER]) {
+      expect(
+        (await preflight('filtered', 'x-grpc-web', origin)).headers['access-control-allow-origin'],
+      ).to.equal(origin);
+      const { headers } = await call('filtered', 'Missing', 'binary', { headers: { origin } });
+      expect(headers['access-control-allow-origin']).to.equal(origin);
+      expect(headers['access-control-expose-headers']).to.match(/^\*$|grpc-status, grpc-message/);
+    }
+  });
+
+  it('gives a page only the status of a response that is not gRPC', async () => {
+    for (const [status, code] of Object.entries({ 200: '2', 401: '16', 503: '14' }))
+      for (const protocol of ['TCP', 'HTTP/2'] as const) {
+        const { headers, messages } = await call('mixed', `Json${status}`, 'text', { protocol });
+        expect(headers).to.include({ 'grpc-status': code, 'access-control-allow-origin': PAGE });
+        expect(headers).to.not.have.property('x-token');
+        expect(messages).to.deep.equal([]);
+      }
+  });
+
+  it('is translated beside a backend without HTTP/2 whose weight is 0', async () => {
+    expect((await call('drained', 'Echo', 'text')).trailers).to.include(OK);
   });
 
   it('has the origins of the rule to which a rewrite leads', async () => {

@@ -54,6 +54,10 @@ export class CorsPolicy {
     },
   };
 
+  allows(origin: string | undefined): origin is string {
+    return origin !== undefined && this.#permits(origin);
+  }
+
   respondToPreflight(exchange: StepExchange): StepOutcome {
     const { fields } = exchange.request;
     const response = new FieldList();

@@ -1,9 +1,10 @@
 /** The media types of gRPC-Web (PROTOCOL-WEB.md), and the requests that have them. */
+import { GRPC_PATH } from '../../../shared/formats/http/grpc-path.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 import { isPreflight } from '../filters/cors.js';
 
 const GRPC_WEB = /^application\/grpc-web(-text)?(?=$|[+;, ])/i;
-const GRPC = /^application\/grpc(?=$|[+;])/;
+export const GRPC_TYPE = 'application/grpc';
 
 /** The text format is the binary one in base64. */
 export type GrpcWebFormat = 'binary' | 'text';
@@ -17,14 +18,16 @@ export function formatOf(mediaType: string | undefined): GrpcWebFormat | undefin
 
 /** `application/grpc-web-text+json` → `application/grpc+json`. Other types stay. */
 export function toGrpcType(mediaType: string): string {
-  return mediaType.replace(GRPC_WEB, 'application/grpc');
+  return mediaType.replace(GRPC_WEB, GRPC_TYPE);
 }
 
-/** `application/grpc` → `application/grpc-web+proto`. Undefined for a type other than gRPC's. */
-export function toGrpcWebType(mediaType: string, format: GrpcWebFormat): string | undefined {
-  const match = GRPC.exec(mediaType);
-  if (!match) return undefined;
-  const suffix = mediaType.slice(match[0].length) || '+proto';
+export function isGrpcType(mediaType: string): boolean {
+  return /^application\/grpc(?:$|[+;])/.test(mediaType);
+}
+
+/** `application/grpc` → `application/grpc-web+proto`. */
+export function toGrpcWebType(grpcType: string, format: GrpcWebFormat): string {
+  const suffix = grpcType.slice(GRPC_TYPE.length) || '+proto';
   return (format === 'text' ? 'application/grpc-web-text' : 'application/grpc-web') + suffix;
 }
 
@@ -35,15 +38,9 @@ export function toGrpcWebType(mediaType: string, format: GrpcWebFormat): string 
 export function announcesGrpcWeb(request: RequestHead, isGrpcRoute: boolean): boolean {
   if (!isPreflight(request) || request.fields.get('access-control-request-method') !== 'POST') return false;
   if (isGrpcRoute) return true;
-  const [service = '', method = ''] = request.path.slice(0, request.queryStart).split('/').slice(-2);
-  return isMethod(service, method) && announcedHeaders(request).some((name) => /^(?:x-)?grpc-/.test(name));
-}
-
-/** By the conventions of Protocol Buffers, the name of a service or a method begins with a capital letter. */
-function isMethod(service: string, method: string): boolean {
-  return (
-    /^\w+$/.test(method) && [service.split('.').at(-1) ?? '', method].some((name) => /^[A-Z]/.test(name))
-  );
+  // A rewrite may remove a prefix.
+  const method = request.path.slice(0, request.queryStart).split('/').slice(-2).join('/');
+  return GRPC_PATH.test(`/${method}`) && announcedHeaders(request).some((name) => /^(?:x-)?grpc-/.test(name));
 }
 
 /** The names in a preflight's `Access-Control-Request-Headers`. */

@@ -1,4 +1,4 @@
-import { FAILED, type WriteOutcome } from '../../transport/transport.js';
+import { FAILED, type WriteOutcome, WRITTEN } from '../../transport/transport.js';
 import { BodyChunk } from '../exchange/body/body-chunk.js';
 import { StreamWrapper } from '../exchange/body/stream-wrapper.js';
 import type { DownstreamStream } from '../exchange/downstream/downstream.js';
@@ -7,7 +7,8 @@ import { FieldList, type Fields } from '../exchange/message/fields.js';
 import { PlainResponseHead, type ResponseHead } from '../exchange/message/heads.js';
 import type { CorsPolicy } from '../filters/cors.js';
 import { withGrpcPrefix } from '../../../shared/formats/http/grpc-message.js';
-import { type GrpcWebFormat, toGrpcWebType } from './content-types.js';
+import { grpcCodeOf } from '../exchange/gateway-responses/grpc-response.js';
+import { GRPC_TYPE, type GrpcWebFormat, isGrpcType, toGrpcWebType } from './content-types.js';
 import { MessageFrames } from './message-frames.js';
 
 /** PROTOCOL-WEB.md: the flag of the last frame, which has the trailers. */
@@ -16,8 +17,14 @@ const TRAILERS_FLAG = 0x80;
 /** 13 is INTERNAL, which gRPC clients report in this case. A gRPC-Web client might take the call for a success. */
 const WITHOUT_STATUS = ['grpc-status', '13', 'grpc-message', 'the backend sent no gRPC status'];
 
-/** A page that the rule's CORS filter allows cannot do without them. */
+/** A page needs these headers to read a status, whatever the CORS filter that allows it exposes. */
 const STATUS_HEADERS = 'grpc-status, grpc-message, grpc-status-details-bin';
+
+/** What remains of a response that is not gRPC. */
+const KEPT_HEADERS =
+  /^(?:access-control-.*|date|grpc-message|grpc-status|set-cookie|strict-transport-security|x-request-id)$/;
+/** The body of such a response is discarded up to this size, and then the stream is aborted. */
+const MAX_DISCARDED_BYTES = 1024 * 1024;
 
 type Call = Pick<Exchange, 'isHeldUp'>;
 
@@ -29,8 +36,9 @@ interface GrpcWebClient {
 }
 
 /**
- * Sends the response to a gRPC call as gRPC-Web, with its trailers in the body. Messages pass as they arrive. A response
- * that is not gRPC, such as a redirect, passes unchanged, so the origins of gRPC-Web cannot read it.
+ * Sends the response to a gRPC call as gRPC-Web, with its trailers in the body. Messages pass as they arrive. A redirect
+ * passes unchanged. Of any other response that is not gRPC, the client gets only a gRPC status, so that a page can tell a
+ * refusal from an outage, but cannot read what a backend serves to others.
  */
 export class GrpcWebStream extends StreamWrapper {
   cors: CorsPolicy | undefined;
@@ -38,6 +46,8 @@ export class GrpcWebStream extends StreamWrapper {
   readonly #client: GrpcWebClient;
   /** Set once a gRPC response has begun. */
   #frames: MessageFrames | undefined = undefined;
+  /** Set if the response is not gRPC. */
+  #discardedBytes: number | undefined = undefined;
   /** Trailers-Only: the head has the status. */
   #hasStatus = false;
 
@@ -50,26 +60,41 @@ export class GrpcWebStream extends StreamWrapper {
 
   sendHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
     const { status } = head;
-    const type = status === 200 && toGrpcWebType(head.fields.get('content-type') ?? '', this.#client.format);
-    if (!type) return this.stream.sendHead(head, chunk);
-    const fields = head.shared ? head.fields.toList() : head.fields;
-    fields.set('content-type', type);
+    if (status >= 300 && status < 400) return this.stream.sendHead(head, chunk);
+    const type = head.fields.get('content-type') ?? '';
+    if (status !== 200 || !isGrpcType(type)) {
+      this.#discardedBytes = chunk.length;
+      return this.stream.sendHead(this.#headOf(statusOf(head), GRPC_TYPE), new BodyChunk().clear(chunk.last));
+    }
+    const translated = this.#headOf(head.shared ? head.fields.toList() : head.fields, type);
+    this.#frames = new MessageFrames();
+    return this.stream.sendHead(translated, this.#translate(this.#frames, chunk));
+  }
+
+  #headOf(fields: Fields, grpcType: string): ResponseHead {
+    const { format, origin } = this.#client;
+    fields.set('content-type', toGrpcWebType(grpcType, format));
     fields.remove('content-length');
     fields.remove('trailer');
-    this.#frames = new MessageFrames();
     this.#hasStatus = fields.has('grpc-status');
-    if (this.cors) this.cors.decorate(this.#client.origin, fields);
+    if (this.cors?.allows(origin)) this.cors.decorate(origin, fields);
     else if (this.#hasStatus && fields.has('access-control-allow-origin'))
       fields.add('access-control-expose-headers', STATUS_HEADERS);
-    return this.stream.sendHead(new PlainResponseHead(status, fields), this.#translate(this.#frames, chunk));
+    return new PlainResponseHead(200, fields);
   }
 
   override sendData(chunk: BodyChunk): WriteOutcome {
-    return this.stream.sendData(this.#frames ? this.#translate(this.#frames, chunk) : chunk);
+    if (this.#discardedBytes === undefined)
+      return this.stream.sendData(this.#frames ? this.#translate(this.#frames, chunk) : chunk);
+    this.#discardedBytes += chunk.length;
+    if (chunk.last) return this.stream.sendData(new BodyChunk().clear(true));
+    if (this.#discardedBytes <= MAX_DISCARDED_BYTES) return WRITTEN;
+    this.stream.abort();
+    return FAILED;
   }
 
   override sendTrailers(fields: Fields): void {
-    if (!this.#frames) this.stream.sendTrailers(fields);
+    if (!this.#frames) this.stream.sendData(new BodyChunk().clear(true));
     else if (!this.#sendEnd(fields)) this.stream.abort();
   }
 
@@ -98,6 +123,17 @@ export class GrpcWebStream extends StreamWrapper {
     const encoded = this.#client.format === 'text' ? Buffer.from(bytes.toString('base64'), 'latin1') : bytes;
     return new BodyChunk().set(encoded, 0, encoded.length, isLast);
   }
+}
+
+function statusOf({ status, fields }: ResponseHead): Fields {
+  const kept = new FieldList();
+  fields.forEach((name, value) => {
+    if (KEPT_HEADERS.test(name)) kept.add(name, value);
+  });
+  if (kept.has('grpc-status')) return kept;
+  kept.add('grpc-status', String(grpcCodeOf({ status })));
+  kept.set('grpc-message', `the response is not gRPC, and has the HTTP status ${String(status)}`);
+  return kept;
 }
 
 /** The trailers as the header lines of HTTP/1.1, with names in lower case. */

@@ -34,7 +34,7 @@ export class GrpcWebTranslator implements ProtocolTranslator {
 
   admit(exchange: TranslatedExchange): boolean {
     const { request } = exchange;
-    if (this.#cors && announcesGrpcWeb(request, this.#isGrpcRoute)) {
+    if (announcesGrpcWeb(request, this.#isGrpcRoute) && this.#cors?.allows(request.fields.get('origin'))) {
       this.#cors.respondToPreflight(exchange);
       return false;
     }

@@ -42,7 +42,7 @@ const grpcWeb = Type.Optional(
         atomicList(CorsOriginSchema, {
           maxItems: 64,
           description:
-            'The origins whose pages may call, as in a CORS filter. If the rule has such a filter, that filter decides instead.',
+            'The origins whose pages may call, in addition to those that a CORS filter of the rule allows.',
         }),
       ),
       allowCredentials: flag('Lets those pages send cookies. Defaults to false.'),

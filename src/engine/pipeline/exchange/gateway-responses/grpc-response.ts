@@ -46,7 +46,7 @@ export function grpcOutcomeOf(failure: Failure): GrpcOutcome {
   };
 }
 
-function grpcCodeOf({ grpcCode, status }: Failure): number {
+export function grpcCodeOf({ grpcCode, status }: Pick<Failure, 'grpcCode' | 'status'>): number {
   return grpcCode ?? GRPC_STATUS.get(status) ?? UNKNOWN;
 }
 
