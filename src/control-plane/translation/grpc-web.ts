@@ -21,7 +21,7 @@ export function withGrpcWeb(
   // gRPC needs HTTP/2. Any other backend may speak gRPC-Web itself, and so may the rule to which a rewrite leads.
   const serving = rule.backends.filter(({ weight }) => weight > 0);
   const upstreams = serving.flatMap(({ upstream }) => upstream ?? []);
-  const hasBackends = serving.length > 0 || rule.refusal !== undefined;
+  const hasBackends = rule.backends.length > 0 || rule.refusal !== undefined;
   if (!isGrpcRoute && !(hasBackends && upstreams.every(isHttp2))) {
     const isIntended = upstreams.some(isHttp2) || policy.targets.some(({ kind }) => kind === 'HTTPRoute');
     return isIntended && hasBackends ? { ...rule, skipsGrpcWeb: true } : rule;

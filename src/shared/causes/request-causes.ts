@@ -262,6 +262,12 @@ export const REQUEST_CAUSES = {
     text: 'the backend sent X-Accel-Redirect, which is not supported',
     fix: 'Let the application send the file itself, or put an nginx between it and the gateway.',
   },
+  'response-not-grpc': {
+    status: 502,
+    error: 'http_protocol_error',
+    text: 'the response to a gRPC-Web call is not gRPC',
+    fix: 'The detail has the HTTP status. If the backend is no gRPC server, remove `grpcWeb` from its rule.',
+  },
   'stream-idle-timeout': {
     text: 'the stream idle timeout expired',
     fix: "Send keep-alive messages, or raise the listener's `stream_idle_timeout`.",

@@ -48,7 +48,7 @@ describe('gRPC-Web', function () {
           'content-type': 'application/json',
           'x-token': 'secret',
         });
-        stream.end('{"token":"secret"}');
+        stream[method === 'Json503' ? 'write' : 'end']('{"token":"secret"}');
       } else if (method === 'Missing') stream.respond({ ...head, 'grpc-status': 5 }, { endStream: true });
       else if (method?.startsWith('Flaky') && isFirst)
         stream.respond({ ':status': 503 }, { endStream: true });
@@ -127,6 +127,10 @@ describe('gRPC-Web', function () {
       k8s.secret('shop/users', { users: 'ann:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=\n' }),
       ...site('GRPCRoute', 'open', [WEB]),
       ...site('GRPCRoute', 'off', []),
+      ...site('GRPCRoute', 'answered', [{ ...WEB, answer: { status: 403, body: 'no' } }]),
+      ...site('HTTPRoute', 'cookies', [{ grpcWeb: { allowOrigins: ['*'] } }], {
+        filters: [{ type: 'CORS', cors: { allowOrigins: [PAGE], allowCredentials: true } }],
+      }),
       ...site('GRPCRoute', 'login', [{ ...WEB, ...login('users') }]),
       ...site('GRPCRoute', 'closed', [{ ...WEB, ...login('missing') }]),
       ...site('GRPCRoute', 'small', [{ ...WEB, requestBody: { maxSize: '10' } }]),
@@ -353,6 +357,20 @@ describe('gRPC-Web', function () {
     }
   });
 
+  it("keeps the cookies that the rule's CORS filter allows, and gives them to no other origin", async () => {
+    for (const [origin, credentials] of [
+      [PAGE, 'true'],
+      [OTHER, undefined],
+    ] as const)
+      for (const { headers } of [
+        await preflight('cookies', 'x-grpc-web', origin),
+        await call('cookies', 'Echo', 'text', { headers: { origin } }),
+      ]) {
+        expect(headers['access-control-allow-origin']).to.equal(credentials ? origin : '*');
+        expect(headers['access-control-allow-credentials']).to.equal(credentials);
+      }
+  });
+
   it('gives a page only the status of a response that is not gRPC', async () => {
     for (const [status, code] of Object.entries({ 200: '2', 401: '16', 503: '14' }))
       for (const protocol of ['TCP', 'HTTP/2'] as const) {
@@ -361,6 +379,13 @@ describe('gRPC-Web', function () {
         expect(headers).to.not.have.property('x-token');
         expect(messages).to.deep.equal([]);
       }
+    await until(() =>
+      gateway.accessLog.some(({ cause, grpcStatus }) => cause === 'response-not-grpc' && grpcStatus === 2),
+    );
+    expect((await call('answered', 'Echo', 'binary')).headers).to.include({
+      'grpc-status': '7',
+      'access-control-allow-origin': PAGE,
+    });
   });
 
   it('is translated beside a backend without HTTP/2 whose weight is 0', async () => {

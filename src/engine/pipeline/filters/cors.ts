@@ -54,8 +54,8 @@ export class CorsPolicy {
     },
   };
 
-  allows(origin: string | undefined): origin is string {
-    return origin !== undefined && this.#permits(origin);
+  allows(origin: string): boolean {
+    return this.#permits(origin);
   }
 
   respondToPreflight(exchange: StepExchange): StepOutcome {

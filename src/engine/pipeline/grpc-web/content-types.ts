@@ -4,7 +4,7 @@ import type { RequestHead } from '../exchange/message/heads.js';
 import { isPreflight } from '../filters/cors.js';
 
 const GRPC_WEB = /^application\/grpc-web(-text)?(?=$|[+;, ])/i;
-export const GRPC_TYPE = 'application/grpc';
+const GRPC_TYPE = 'application/grpc';
 
 /** The text format is the binary one in base64. */
 export type GrpcWebFormat = 'binary' | 'text';

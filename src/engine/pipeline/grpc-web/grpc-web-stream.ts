@@ -1,4 +1,4 @@
-import { FAILED, type WriteOutcome, WRITTEN } from '../../transport/transport.js';
+import { FAILED, type WriteOutcome } from '../../transport/transport.js';
 import { BodyChunk } from '../exchange/body/body-chunk.js';
 import { StreamWrapper } from '../exchange/body/stream-wrapper.js';
 import type { DownstreamStream } from '../exchange/downstream/downstream.js';
@@ -7,8 +7,9 @@ import { FieldList, type Fields } from '../exchange/message/fields.js';
 import { PlainResponseHead, type ResponseHead } from '../exchange/message/heads.js';
 import type { CorsPolicy } from '../filters/cors.js';
 import { withGrpcPrefix } from '../../../shared/formats/http/grpc-message.js';
-import { grpcCodeOf } from '../exchange/gateway-responses/grpc-response.js';
-import { GRPC_TYPE, type GrpcWebFormat, isGrpcType, toGrpcWebType } from './content-types.js';
+import { type Failure, failureOf } from '../exchange/gateway-responses/failure.js';
+import { grpcOutcomeIn } from '../exchange/gateway-responses/grpc-response.js';
+import { type GrpcWebFormat, isGrpcType, toGrpcWebType } from './content-types.js';
 import { MessageFrames } from './message-frames.js';
 
 /** PROTOCOL-WEB.md: the flag of the last frame, which has the trailers. */
@@ -21,10 +22,9 @@ const WITHOUT_STATUS = ['grpc-status', '13', 'grpc-message', 'the backend sent n
 const STATUS_HEADERS = 'grpc-status, grpc-message, grpc-status-details-bin';
 
 /** What remains of a response that is not gRPC. */
-const KEPT_HEADERS =
-  /^(?:access-control-.*|date|grpc-message|grpc-status|set-cookie|strict-transport-security|x-request-id)$/;
-/** The body of such a response is discarded up to this size, and then the stream is aborted. */
-const MAX_DISCARDED_BYTES = 1024 * 1024;
+const KEPT_HEADERS = ['set-cookie', 'retry-after', 'www-authenticate'];
+
+const UNKNOWN = 2;
 
 type Call = Pick<Exchange, 'isHeldUp'>;
 
@@ -37,17 +37,15 @@ interface GrpcWebClient {
 
 /**
  * Sends the response to a gRPC call as gRPC-Web, with its trailers in the body. Messages pass as they arrive. A redirect
- * passes unchanged. Of any other response that is not gRPC, the client gets only a gRPC status, so that a page can tell a
- * refusal from an outage, but cannot read what a backend serves to others.
+ * passes unchanged.
  */
 export class GrpcWebStream extends StreamWrapper {
+  /** Set if the rule's `grpcWeb` allows the client's origin. */
   cors: CorsPolicy | undefined;
   readonly #call: Call;
   readonly #client: GrpcWebClient;
   /** Set once a gRPC response has begun. */
   #frames: MessageFrames | undefined = undefined;
-  /** Set if the response is not gRPC. */
-  #discardedBytes: number | undefined = undefined;
   /** Trailers-Only: the head has the status. */
   #hasStatus = false;
 
@@ -58,43 +56,42 @@ export class GrpcWebStream extends StreamWrapper {
     this.#client = client;
   }
 
-  sendHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
-    const { status } = head;
-    if (status >= 300 && status < 400) return this.stream.sendHead(head, chunk);
-    const type = head.fields.get('content-type') ?? '';
-    if (status !== 200 || !isGrpcType(type)) {
-      this.#discardedBytes = chunk.length;
-      return this.stream.sendHead(this.#headOf(statusOf(head), GRPC_TYPE), new BodyChunk().clear(chunk.last));
-    }
-    const translated = this.#headOf(head.shared ? head.fields.toList() : head.fields, type);
-    this.#frames = new MessageFrames();
-    return this.stream.sendHead(translated, this.#translate(this.#frames, chunk));
+  /** A page must be able to tell a refusal from an outage, but must not read what a backend serves to others. */
+  failureInsteadOf({ status, fields }: ResponseHead): Failure | undefined {
+    const isGrpc = status === 200 && isGrpcType(fields.get('content-type') ?? '');
+    if (isGrpc || isRedirect(status)) return undefined;
+    const failure = failureOf(
+      'response-not-grpc',
+      `the response is not gRPC, and has the HTTP status ${String(status)}`,
+      {
+        status: status < 400 ? 502 : status,
+        fields: KEPT_HEADERS.flatMap((name) => fields.getAll(name).flatMap((value) => [name, value])),
+      },
+    );
+    return { ...failure, grpcCode: grpcOutcomeIn(fields)?.code ?? (status < 400 ? UNKNOWN : undefined) };
   }
 
-  #headOf(fields: Fields, grpcType: string): ResponseHead {
-    const { format, origin } = this.#client;
-    fields.set('content-type', toGrpcWebType(grpcType, format));
+  sendHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
+    const type = head.fields.get('content-type') ?? '';
+    if (head.status !== 200 || !isGrpcType(type)) return this.stream.sendHead(head, chunk);
+    const fields = head.shared ? head.fields.toList() : head.fields;
+    fields.set('content-type', toGrpcWebType(type, this.#client.format));
     fields.remove('content-length');
     fields.remove('trailer');
+    this.#frames = new MessageFrames();
     this.#hasStatus = fields.has('grpc-status');
-    if (this.cors?.allows(origin)) this.cors.decorate(origin, fields);
+    if (this.cors) this.cors.decorate(this.#client.origin, fields);
     else if (this.#hasStatus && fields.has('access-control-allow-origin'))
       fields.add('access-control-expose-headers', STATUS_HEADERS);
-    return new PlainResponseHead(200, fields);
+    return this.stream.sendHead(new PlainResponseHead(200, fields), this.#translate(this.#frames, chunk));
   }
 
   override sendData(chunk: BodyChunk): WriteOutcome {
-    if (this.#discardedBytes === undefined)
-      return this.stream.sendData(this.#frames ? this.#translate(this.#frames, chunk) : chunk);
-    this.#discardedBytes += chunk.length;
-    if (chunk.last) return this.stream.sendData(new BodyChunk().clear(true));
-    if (this.#discardedBytes <= MAX_DISCARDED_BYTES) return WRITTEN;
-    this.stream.abort();
-    return FAILED;
+    return this.stream.sendData(this.#frames ? this.#translate(this.#frames, chunk) : chunk);
   }
 
   override sendTrailers(fields: Fields): void {
-    if (!this.#frames) this.stream.sendData(new BodyChunk().clear(true));
+    if (!this.#frames) this.stream.sendTrailers(fields);
     else if (!this.#sendEnd(fields)) this.stream.abort();
   }
 
@@ -125,15 +122,8 @@ export class GrpcWebStream extends StreamWrapper {
   }
 }
 
-function statusOf({ status, fields }: ResponseHead): Fields {
-  const kept = new FieldList();
-  fields.forEach((name, value) => {
-    if (KEPT_HEADERS.test(name)) kept.add(name, value);
-  });
-  if (kept.has('grpc-status')) return kept;
-  kept.add('grpc-status', String(grpcCodeOf({ status })));
-  kept.set('grpc-message', `the response is not gRPC, and has the HTTP status ${String(status)}`);
-  return kept;
+function isRedirect(status: number): boolean {
+  return status >= 300 && status < 400;
 }
 
 /** The trailers as the header lines of HTTP/1.1, with names in lower case. */

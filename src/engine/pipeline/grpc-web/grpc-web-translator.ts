@@ -1,4 +1,4 @@
-import type { GrpcWeb } from '../../../shared/ir/http.js';
+import type { GrpcWeb, HttpRule } from '../../../shared/ir/http.js';
 import type { ProtocolTranslator, TranslatedExchange } from '../exchange/exchange.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 import { CorsPolicy } from '../filters/cors.js';
@@ -15,43 +15,57 @@ const MAX_AGE_SECONDS = 7_200;
  */
 export class GrpcWebTranslator implements ProtocolTranslator {
   readonly #cors: CorsPolicy | undefined;
+  /** For the origins that the rule's CORS filter lets send cookies. Listing them again must not take that away. */
+  readonly #corsWithCookies: CorsPolicy | undefined;
   readonly #isGrpcRoute: boolean;
 
-  constructor({ cors }: GrpcWeb, isGrpcRoute: boolean) {
+  constructor({ grpcWeb, filters }: HttpRule, isGrpcRoute: boolean) {
+    const filter = filters.find((one) => one.type === 'cors');
+    this.#cors = grpcWeb?.cors && toCorsPolicy(grpcWeb.cors);
+    this.#corsWithCookies = filter?.allowCredentials === true ? toCorsPolicy(filter) : undefined;
     this.#isGrpcRoute = isGrpcRoute;
-    // Metadata can have any name.
-    this.#cors =
-      cors &&
-      new CorsPolicy({
-        type: 'cors',
-        ...cors,
-        allowMethods: ['POST'],
-        allowHeaders: ['*'],
-        exposeHeaders: ['*'],
-        maxAgeSeconds: MAX_AGE_SECONDS,
-      });
   }
 
   admit(exchange: TranslatedExchange): boolean {
     const { request } = exchange;
-    if (announcesGrpcWeb(request, this.#isGrpcRoute) && this.#cors?.allows(request.fields.get('origin'))) {
-      this.#cors.respondToPreflight(exchange);
+    const { fields } = request;
+    const origin = fields.get('origin');
+    const cors = origin === undefined ? undefined : this.#corsFor(origin);
+    if (cors && announcesGrpcWeb(request, this.#isGrpcRoute)) {
+      cors.respondToPreflight(exchange);
       return false;
     }
     // A rewrite has led the call here from another rule.
-    if (exchange.stream instanceof GrpcWebStream) exchange.stream.cors = this.#cors;
-    const { fields } = request;
+    if (exchange.stream instanceof GrpcWebStream) exchange.stream.cors = cors;
     const format = request.method === 'POST' ? formatOf(fields.get('content-type')) : undefined;
     if (!format) return true;
     const responseFormat = formatOf(fields.get('accept')) ?? format;
     exchange.stream = new GrpcWebStream(exchange.stream, exchange, {
       format: responseFormat,
-      cors: this.#cors,
-      origin: fields.get('origin'),
+      cors,
+      origin,
     });
     makeGrpcCall(request);
     return exchange.decodeBody(new RequestDecoder(format));
   }
+
+  #corsFor(origin: string): CorsPolicy | undefined {
+    if (this.#cors?.allows(origin) !== true) return undefined;
+    return this.#corsWithCookies?.allows(origin) === true ? this.#corsWithCookies : this.#cors;
+  }
+}
+
+/** Metadata can have any name, so all headers are allowed. */
+function toCorsPolicy({ allowOrigins, allowCredentials }: NonNullable<GrpcWeb['cors']>): CorsPolicy {
+  return new CorsPolicy({
+    type: 'cors',
+    allowOrigins,
+    allowCredentials,
+    allowMethods: ['POST'],
+    allowHeaders: ['*'],
+    exposeHeaders: ['*'],
+    maxAgeSeconds: MAX_AGE_SECONDS,
+  });
 }
 
 function makeGrpcCall(request: RequestHead): void {

@@ -79,7 +79,7 @@ export class RuleCompiler {
     return {
       refusal: rule.refusal,
       claimCredentials,
-      translator: rule.grpcWeb && new GrpcWebTranslator(rule.grpcWeb, route.kind === 'GRPCRoute'),
+      translator: rule.grpcWeb && new GrpcWebTranslator(rule, route.kind === 'GRPCRoute'),
       requestMs: timeouts.requestMs ?? 0,
       requestSteps,
       affinity: affinityOf(rule, route, backends.entries, this.#services),

@@ -92,8 +92,11 @@ export class ClientResponse implements Carrier {
     const exchange = this.#exchange;
     if (exchange.closed || this.responded) return;
     exchange.credentials?.seal();
-    const failed = applyOwnResponseSteps(exchange, head, isError);
-    if (failed) exchange.fail(failed.failure);
+    const unfit = exchange.stream.failureInsteadOf?.(head);
+    const failure = unfit
+      ? { ...unfit, cause: cause ?? unfit.cause }
+      : applyOwnResponseSteps(exchange, head, isError)?.failure;
+    if (failure) exchange.fail(failure);
     else {
       exchange.cause = cause;
       this.#recordGrpcStatus(head.fields);
@@ -268,8 +271,8 @@ export class ClientResponse implements Carrier {
    */
   #transmit(head: ResponseHead, chunk: BodyChunk, now: number): WriteOutcome {
     const exchange = this.#exchange;
-    if (isInternalRedirect(exchange, head))
-      return this.#refuseInstead(failureOf('accel-redirect'), chunk.last);
+    const unfit = failureInsteadOf(exchange, head);
+    if (unfit) return this.#refuseInstead(unfit, chunk.last);
     const page = ERROR_PAGES.get(exchange)?.replace(head);
     if (page && !isGrpc(exchange.request)) return this.#sendPage(page, head, chunk.last);
     const failed = applyResponseSteps(exchange, head);
@@ -522,9 +525,11 @@ export class ClientResponse implements Carrier {
   }
 }
 
-/** nginx would send a file instead. The response itself is usually empty, and names an internal URL. */
-function isInternalRedirect({ rule }: ExchangeState, { fields }: ResponseHead): boolean {
-  return rule?.followsNginx === true && fields.has('x-accel-redirect');
+/** Undefined if the response can be passed to the client. */
+function failureInsteadOf({ rule, stream }: ExchangeState, head: ResponseHead): Failure | undefined {
+  // nginx would send a file instead. The response itself is usually empty, and names an internal URL.
+  if (rule?.followsNginx === true && head.fields.has('x-accel-redirect')) return failureOf('accel-redirect');
+  return stream.failureInsteadOf?.(head);
 }
 
 /** The head may be reused before the exchange is logged, so the values are copied. */

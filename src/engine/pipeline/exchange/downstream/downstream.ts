@@ -1,5 +1,6 @@
 import type { ListenerSettings } from '../../../../shared/ir/listener.js';
 import type { FileSpan, PeerCertificate, WriteOutcome } from '../../../transport/transport.js';
+import type { Failure } from '../gateway-responses/failure.js';
 import type { Fields } from '../message/fields.js';
 import type { ResponseHead } from '../message/heads.js';
 import type { BodyChunk } from '../body/body-chunk.js';
@@ -73,6 +74,8 @@ export interface DownstreamStream {
    * client does not support interim responses.
    */
   sendInformational(head: ResponseHead): void;
+  /** Returns the error to send if the client's protocol has no form for this response. */
+  failureInsteadOf?(head: ResponseHead): Failure | undefined;
   /**
    * The final head with the first part of the body, in one write where possible. The codec adds its own framing
    * and connection fields; it sends no body for HEAD, 204 and 304 whatever is given.

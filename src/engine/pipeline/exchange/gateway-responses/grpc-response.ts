@@ -46,7 +46,7 @@ export function grpcOutcomeOf(failure: Failure): GrpcOutcome {
   };
 }
 
-export function grpcCodeOf({ grpcCode, status }: Pick<Failure, 'grpcCode' | 'status'>): number {
+function grpcCodeOf({ grpcCode, status }: Failure): number {
   return grpcCode ?? GRPC_STATUS.get(status) ?? UNKNOWN;
 }
 
