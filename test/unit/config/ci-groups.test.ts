@@ -25,8 +25,14 @@ describe('the groups of .ci/run', () => {
   });
 
   it('form levels that include the earlier levels', () => {
-    expect(partsOf('')).to.deep.equal(['lint', 'test', 'smoke', 'upgrade']);
-    expect(partsOf('pull-request')).to.deep.equal([...partsOf(''), 'extended', 'conformance', 'e2e']);
+    expect(partsOf('')).to.deep.equal(['lint', 'test', 'smoke']);
+    expect(partsOf('pull-request')).to.deep.equal([
+      ...partsOf(''),
+      'extended',
+      'conformance',
+      'upgrade',
+      'e2e',
+    ]);
     expect(partsOf('release')).to.include.members([...partsOf('pull-request'), 'apps', 'release']);
     expect(partsOf('release')).to.not.include('guard');
     expect(partsOf('all')).to.include.members([...partsOf('release'), 'guard']);
