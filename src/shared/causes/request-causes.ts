@@ -266,7 +266,7 @@ export const REQUEST_CAUSES = {
     status: 502,
     error: 'http_protocol_error',
     text: 'the response to a gRPC-Web call is not gRPC',
-    fix: 'The detail has the HTTP status. If the backend is no gRPC server, remove `grpcWeb` from its rule.',
+    fix: 'None is needed if a policy or an authorization service is meant to send this status. Otherwise check that the backend is a gRPC server.',
   },
   'stream-idle-timeout': {
     text: 'the stream idle timeout expired',

@@ -49,6 +49,9 @@ describe('gRPC-Web', function () {
           'x-token': 'secret',
         });
         stream[method === 'Json503' ? 'write' : 'end']('{"token":"secret"}');
+      } else if (/^Stated\d+$/.test(method!)) {
+        const stated = { 'grpc-status': method!.slice(6), 'grpc-message': '100%25 gone' };
+        stream.respond({ ':status': 500, ...stated }, { endStream: true });
       } else if (method === 'Missing') stream.respond({ ...head, 'grpc-status': 5 }, { endStream: true });
       else if (method?.startsWith('Flaky') && isFirst)
         stream.respond({ ':status': 503 }, { endStream: true });
@@ -386,6 +389,13 @@ describe('gRPC-Web', function () {
       'grpc-status': '7',
       'access-control-allow-origin': PAGE,
     });
+  });
+
+  it('keeps the gRPC error that such a response states, but never reports it as a success', async () => {
+    const { headers } = await call('mixed', 'Stated9', 'binary');
+    expect(headers).to.include({ 'grpc-status': '9', 'grpc-message': '100%25 gone' });
+    expect(headers['proxy-status']).to.contain('http_protocol_error');
+    expect((await call('mixed', 'Stated0', 'binary')).headers['grpc-status']).to.equal('14');
   });
 
   it('is translated beside a backend without HTTP/2 whose weight is 0', async () => {

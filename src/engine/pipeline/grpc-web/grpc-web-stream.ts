@@ -1,3 +1,5 @@
+import { unescape } from 'node:querystring';
+
 import { FAILED, type WriteOutcome } from '../../transport/transport.js';
 import { BodyChunk } from '../exchange/body/body-chunk.js';
 import { StreamWrapper } from '../exchange/body/stream-wrapper.js';
@@ -7,7 +9,7 @@ import { FieldList, type Fields } from '../exchange/message/fields.js';
 import { PlainResponseHead, type ResponseHead } from '../exchange/message/heads.js';
 import type { CorsPolicy } from '../filters/cors.js';
 import { withGrpcPrefix } from '../../../shared/formats/http/grpc-message.js';
-import { type Failure, failureOf } from '../exchange/gateway-responses/failure.js';
+import type { Failure } from '../exchange/gateway-responses/failure.js';
 import { grpcOutcomeIn } from '../exchange/gateway-responses/grpc-response.js';
 import { type GrpcWebFormat, isGrpcType, toGrpcWebType } from './content-types.js';
 import { MessageFrames } from './message-frames.js';
@@ -60,15 +62,17 @@ export class GrpcWebStream extends StreamWrapper {
   failureInsteadOf({ status, fields }: ResponseHead): Failure | undefined {
     const isGrpc = status === 200 && isGrpcType(fields.get('content-type') ?? '');
     if (isGrpc || isRedirect(status)) return undefined;
-    const failure = failureOf(
-      'response-not-grpc',
-      `the response is not gRPC, and has the HTTP status ${String(status)}`,
-      {
-        status: status < 400 ? 502 : status,
-        fields: KEPT_HEADERS.flatMap((name) => fields.getAll(name).flatMap((value) => [name, value])),
-      },
-    );
-    return { ...failure, grpcCode: grpcOutcomeIn(fields)?.code ?? (status < 400 ? UNKNOWN : undefined) };
+    return {
+      cause: 'response-not-grpc',
+      // A backend's 500 is no error of the gateway's configuration.
+      error: 'http_protocol_error',
+      status: status < 400 ? 502 : status,
+      fields: KEPT_HEADERS.flatMap((name) => fields.getAll(name).flatMap((value) => [name, value])),
+      ...(statedError(fields) ?? {
+        grpcCode: status < 400 ? UNKNOWN : undefined,
+        detail: `the response is not gRPC, and has the HTTP status ${String(status)}`,
+      }),
+    };
   }
 
   sendHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
@@ -120,6 +124,12 @@ export class GrpcWebStream extends StreamWrapper {
     const encoded = this.#client.format === 'text' ? Buffer.from(bytes.toString('base64'), 'latin1') : bytes;
     return new BodyChunk().set(encoded, 0, encoded.length, isLast);
   }
+}
+
+/** The gRPC error that a head states although its status or content type is wrong. */
+function statedError(fields: Fields): Pick<Failure, 'grpcCode' | 'detail'> | undefined {
+  const { code = 0 } = grpcOutcomeIn(fields) ?? {};
+  return code === 0 ? undefined : { grpcCode: code, detail: unescape(fields.get('grpc-message') ?? '') };
 }
 
 function isRedirect(status: number): boolean {
