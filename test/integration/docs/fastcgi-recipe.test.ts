@@ -89,10 +89,8 @@ function serveRecipe(fixPathInfo: 0 | 1) {
       '--allow-to-run-as-root',
     ];
     php = spawn(PHP_FPM!, [...flags, '-y', directory.write('fpm.conf', pool)], { stdio: 'ignore' });
-    const text = codeBlocks('docs/guides/backend-protocols.md')[0]!.text.replace(
-      '/var/www/html',
-      directory.at('html'),
-    );
+    const block = codeBlocks('docs/guides/backend-protocols.md').find(({ heading }) => heading === 'FastCGI');
+    const text = block!.text.replace('/var/www/html', directory.at('html'));
     const [, ...recipe] = parseAllDocuments(text).map((document) => document.toJS() as object);
     await gateway.start({
       objects: ({ http }) => [

@@ -9,7 +9,7 @@
  * backend quota → backend checks → attempts → `ResponseTap` (the cache's copy) → response steps (backend's,
  * then rule's) → client.
  */
-import type { FailureOptions } from './gateway-responses/failure.js';
+import type { Failure, FailureOptions } from './gateway-responses/failure.js';
 import type { CauseId, RefusalId } from '../../../shared/causes/causes.js';
 import type { Compression, ContentCoding } from '../../../shared/ir/http.js';
 import type { RetryPolicy, Refusal } from '../../../shared/ir/upstream.js';
@@ -20,7 +20,6 @@ import type { FileSpan, WriteOutcome } from '../../transport/transport.js';
 import type { BackendCheck } from './backend/backend-checks.js';
 import type { RuleFailover } from './backend/failover-order.js';
 import type { BodyChunk } from './body/body-chunk.js';
-import type { BodyDecoder } from './body/inbound-body.js';
 import type { ResponsePace } from './body/byte-allowance.js';
 import type { Caller } from './authentication/caller.js';
 import type { Credentials } from './authentication/credentials.js';
@@ -317,6 +316,12 @@ export interface RequestBodyTap {
   /** `chunk.last` ends the body. */
   onBody(chunk: BodyChunk): void;
   onBodyAbort(): void;
+}
+
+/** Changes a request body before anything else reads it. */
+export interface BodyDecoder {
+  /** The result is the given chunk, or one whose bytes are never reused. */
+  decode(chunk: BodyChunk): BodyChunk | Failure;
 }
 
 /** The methods that a downstream codec calls on the exchange that it began. */

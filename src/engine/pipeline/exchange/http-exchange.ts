@@ -11,7 +11,7 @@ import { type BackendQuota, BACKEND_QUOTA } from './backend/backend-quota.js';
 import { BodyChunk } from './body/body-chunk.js';
 import type { ResponsePace } from './body/byte-allowance.js';
 import { DetachedStream } from './body/detached-stream.js';
-import { type BodyDecoder, InboundBody, NO_BODY } from './body/inbound-body.js';
+import { InboundBody, NO_BODY } from './body/inbound-body.js';
 import { keepUnattendedUpload } from './body/unattended-uploads.js';
 import type { Caller } from './authentication/caller.js';
 import type { Client } from './client-address/client.js';
@@ -23,6 +23,7 @@ import type { AttemptRecord, Termination } from './exchange-record.js';
 import type { ExchangeServices } from './exchange-services.js';
 import type {
   BackendEntry,
+  BodyDecoder,
   BodyFilter,
   Exchange,
   InboundExchange,

@@ -1,5 +1,5 @@
 import { BodyChunk } from '../exchange/body/body-chunk.js';
-import type { BodyDecoder } from '../exchange/body/inbound-body.js';
+import type { BodyDecoder } from '../exchange/exchange.js';
 import { type Failure, failureOf } from '../exchange/gateway-responses/failure.js';
 import type { GrpcWebFormat } from './content-types.js';
 import { MessageFrames } from './message-frames.js';

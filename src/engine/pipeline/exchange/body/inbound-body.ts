@@ -1,5 +1,5 @@
 import { BodyStore } from './body-store.js';
-import type { RequestBodyTap } from '../exchange.js';
+import type { BodyDecoder, RequestBodyTap } from '../exchange.js';
 import type { Failure } from '../gateway-responses/failure.js';
 import type { Fields } from '../message/fields.js';
 import { BodyChunk } from './body-chunk.js';
@@ -29,12 +29,6 @@ interface BodyOwner {
  * it, and otherwise `none`.
  */
 export type Retention = 'required' | 'for-retry' | 'none';
-
-/** Changes a request body before anything else reads it. */
-export interface BodyDecoder {
-  /** The result is the given chunk, or one whose bytes are never reused. */
-  decode(chunk: BodyChunk): BodyChunk | Failure;
-}
 
 /**
  * The incoming body of one request. It buffers the bytes that arrive before a backend is ready and those that
